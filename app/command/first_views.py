@@ -49,10 +49,10 @@ def warm_up_forked_process(app: Flask) -> None:
 
 def _list_paths(app: Flask) -> list[str]:
     with app.app_context(), db.new_session(read_only=True) as session:
-        if organisation.page_head(session) is None:
+        if organisation.find_page_head(session) is None:
             return []
         paths = list(_PAGES)
-        if latest := latest_meeting(session, body_id=organisation.board(session).id):
+        if latest := latest_meeting(session, body_id=organisation.get_board(session).id):
             paths.append(f"/sammantraden/{date_slug(latest.day)}")
         if being_written := meetings_in_states(session, WRITING_STATES):
             paths.append(f"/sammantraden/{date_slug(being_written[0].day)}/protokoll/skriv?oppen=1")

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from app.association.accounts.domain import code_counter
+from app.association.accounts.domain import compute_totp_counter
 from app.association.accounts.services import strong
 from app.association.organisation.domain import PartyType
 from app.kernel.core import clock
@@ -16,7 +16,7 @@ APP_SECRET = "KLUBBADEMOAPPKLUBBADEMOAPPKLUB22"  # noqa: S105
 
 def code_now() -> str:
     """Return the code that the demonstration's authenticator app shows."""
-    return strong.code_at(APP_SECRET, code_counter(clock.now()))
+    return strong.compute_totp_code(APP_SECRET, compute_totp_counter(clock.now()))
 
 
 @dataclass(frozen=True, slots=True)

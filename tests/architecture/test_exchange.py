@@ -79,7 +79,9 @@ def test_what_files_have_alike_forgets_nothing():
         exchange.VERSION,
         exchange.SINGLE,
     ):
-        assert forgotten(part, set(exchange.shape_of(part)["properties"])) == set(), part.model
+        assert forgotten(part, set(exchange.build_row_schema(part)["properties"])) == set(), (
+            part.model
+        )
 
 
 def test_what_files_have_alike_names_no_row_by_its_identity():

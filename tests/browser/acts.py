@@ -12,7 +12,7 @@ from flask import Flask
 from playwright.sync_api import Browser, BrowserContext, Locator, Page, expect
 from playwright.sync_api import TimeoutError as WaitedInVain
 
-from app.association.accounts.domain import code_counter
+from app.association.accounts.domain import compute_totp_counter
 from app.association.accounts.services import strong
 from app.devtools.demo.people import load_association
 from app.devtools.seed_people import APP_SECRET, PASSWORD
@@ -194,7 +194,8 @@ class Visitor:
         """Re-authenticate with the password and the demo's authenticator code."""
         self.fill("Ditt lösenord", PASSWORD)
         self.fill(
-            "Kod från autentiseringsappen", strong.code_at(APP_SECRET, code_counter(clock.now()))
+            "Kod från autentiseringsappen",
+            strong.compute_totp_code(APP_SECRET, compute_totp_counter(clock.now())),
         )
 
 

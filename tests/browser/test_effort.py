@@ -9,7 +9,7 @@ from contextlib import closing
 import docx
 from playwright.sync_api import expect
 
-from app.association.accounts.domain import code_counter
+from app.association.accounts.domain import compute_totp_counter
 from app.association.accounts.services import strong
 from app.devtools.seed_minutes_play import one_page_pdf
 from tests.browser import acts, agenda
@@ -340,7 +340,10 @@ def lock(director):
 
 def sign(signer, klubba):
     secret = signer.page.locator(".secret-key code").inner_text().replace(" ", "")
-    signer.fill("Kod från autentiseringsappen", strong.code_at(secret, code_counter(klubba.now())))
+    signer.fill(
+        "Kod från autentiseringsappen",
+        strong.compute_totp_code(secret, compute_totp_counter(klubba.now())),
+    )
     signer.press("Justera protokollet §§ 1–13", "reservkoder")
 
 

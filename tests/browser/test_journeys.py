@@ -12,8 +12,8 @@ from playwright.sync_api import Page, Response, expect
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import code_counter
-from app.association.accounts.services.strong import code_at
+from app.association.accounts.domain import compute_totp_counter
+from app.association.accounts.services.strong import compute_totp_code
 from app.kernel.core import clock as kernel_clock
 from app.kernel.mail.outbox import OutboxMessage
 from tests.browser import acts
@@ -114,7 +114,7 @@ def test_the_first_signature_of_all_is_three_pages_and_ends_at_the_minutes(walke
 
 
 def give_code(page: Page, secret: str) -> None:
-    code = code_at(secret, code_counter(kernel_clock.now()))
+    code = compute_totp_code(secret, compute_totp_counter(kernel_clock.now()))
     page.get_by_label("Kod från autentiseringsappen").fill(code)
 
 

@@ -42,7 +42,7 @@ def record_paragraph(
     body: Body | None = None,
 ) -> DecisionRecorded:
     """Announce an attested §. Without a ruling it is by default one of an earlier release."""
-    body, day = body or organisation.board(session), day or clock.today()
+    body, day = body or organisation.get_board(session), day or clock.today()
     record = register.register_decision(
         session,
         actor=None,

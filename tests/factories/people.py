@@ -101,7 +101,7 @@ def _login(person: Person, email: str, password: str | None) -> User:
     address = email or person.email or f"person{person.id}@alvbygden.example"
     hashed = None
     if password is not None:
-        hashed = _hashes.get(password) or strong.hash_new(password, person, address)
+        hashed = _hashes.get(password) or strong.hash_new_password(password, person, address)
         _hashes[password] = hashed
     return User(person=person, email=address.lower(), password_hash=hashed, created_at=clock.now())
 

@@ -15,8 +15,8 @@ import pytest
 from alembic import command
 from sqlalchemy import create_engine, text
 
-from app.association.accounts.domain import code_counter
-from app.association.accounts.services.strong import code_at
+from app.association.accounts.domain import compute_totp_counter
+from app.association.accounts.services.strong import compute_totp_code
 from app.kernel.database.s3_storage import S3Storage
 from app.kernel.ops import backup
 from app.kernel.ops.schema import alembic_config
@@ -45,7 +45,7 @@ class Cluster:
     def make_code(self):
         """Return an authenticator code that is accepted although one was just used."""
         self.query("UPDATE totp SET last_counter = 0 RETURNING user_id")
-        return code_at(second_factor.SECRET, code_counter(self.b.now()))
+        return compute_totp_code(second_factor.SECRET, compute_totp_counter(self.b.now()))
 
     def log_in(self, email, *, form_from, sent_to):
         browser = Browser(form_from.address, post_to=sent_to.address)

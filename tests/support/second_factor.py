@@ -5,9 +5,13 @@ from __future__ import annotations
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import code_counter
+from app.association.accounts.domain import compute_totp_counter
 from app.association.accounts.models import Totp, User
-from app.association.accounts.services.strong import code_at, hidden, shown
+from app.association.accounts.services.strong import (
+    compute_totp_code,
+    decrypt_secret,
+    encrypt_secret,
+)
 from app.kernel.core import clock
 
 SECRET = "KLUBBAPROVETKLUBBAPROVETKLUBBA22"
@@ -19,7 +23,9 @@ def enrol(session: Session, user: User | int, secret: str = SECRET) -> Totp:
     found = session.scalar(select(Totp).where(Totp.user_id == user_id))
     if found is None:
         now = clock.now()
-        found = Totp(user_id=user_id, secret=hidden(secret), created_at=now, confirmed_at=now)
+        found = Totp(
+            user_id=user_id, secret=encrypt_secret(secret), created_at=now, confirmed_at=now
+        )
         session.add(found)
         session.flush()
     return found
@@ -30,7 +36,7 @@ def code_for(session: Session, user: User | int) -> str:
     totp = enrol(session, user)
     totp.last_counter = 0
     session.flush()
-    return code_at(shown(totp.secret), code_counter(clock.now()))
+    return compute_totp_code(decrypt_secret(totp.secret), compute_totp_counter(clock.now()))
 
 
 def strong(session: Session, user: User | int, password: str) -> dict[str, str]:

@@ -19,8 +19,8 @@ accounts = AppGroup("accounts", help="Manage user accounts.")
 @click.argument("email")
 def invite(email: str) -> None:
     """Print a one-time invitation link for EMAIL, for when nobody can log in."""
-    with _for_person(email) as (session, found):
-        link = services.invite(session, actor=None, person_id=found.id, email=email.strip())
+    with _transaction_for_person(email) as (session, person):
+        link = services.invite(session, actor=None, person_id=person.id, email=email.strip())
     click.echo(link)
 
 
@@ -31,24 +31,26 @@ def reset_second_factor(email: str) -> None:
 
     The reset is logged, e-mailed to the person, and noted on their signatures for a year.
     """
-    with _for_person(email) as (session, found):
-        factors.reset_second_factor(session, actor=None, person_id=found.id)
+    with _transaction_for_person(email) as (session, person):
+        factors.reset_second_factor(session, actor=None, person_id=person.id)
     click.echo(
-        f"Tvåstegsinloggningen för {found.name} är borttagen. Logga in med lösenordet och lägg "
+        f"Tvåstegsinloggningen för {person.name} är borttagen. Logga in med lösenordet och lägg "
         "till en ny under Mitt konto."
     )
 
 
 @contextmanager
-def _for_person(email: str) -> Iterator[tuple[Session, queries.PersonRow]]:
+def _transaction_for_person(email: str) -> Iterator[tuple[Session, queries.PersonRow]]:
     """Yield a transaction and the person with this e-mail; a DomainError ends the command."""
-    wanted = {email.strip().lower()} - {""}
+    addresses = {email.strip().lower()} - {""}
     with db.transaction() as session:
-        people = queries.people(session)
-        found = next((one for one in people if wanted & {one.email.lower(), one.login_email}), None)
-        if found is None:
+        people = queries.list_people(session)
+        person = next(
+            (row for row in people if addresses & {row.email.lower(), row.login_email}), None
+        )
+        if person is None:
             raise click.ClickException(f"Ingen i personregistret har adressen {email}.")
         try:
-            yield session, found
+            yield session, person
         except DomainError as error:
             raise click.ClickException(format_error(error)) from None

@@ -10,13 +10,13 @@ from app.kernel.core.errors import DomainError, format_error
 from app.kernel.http import forms
 
 
-class ForgottenForm(forms.Form):
+class ForgottenPasswordForm(forms.Form):
     """The login e-mail address, for requesting a new password."""
 
     email = forms.TextField("E-postadress", "Fyll i din e-postadress.", widget=EmailInput())
 
 
-class LoginForm(ForgottenForm):
+class LoginForm(ForgottenPasswordForm):
     """E-mail address and password."""
 
     password = forms.RequiredPasswordField("Lösenord", "Fyll i ditt lösenord.")

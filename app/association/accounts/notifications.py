@@ -17,7 +17,7 @@ def _queue(session: Session, email: Email, about: User | Invitation, *, address:
     queue_rendered(
         session,
         email,
-        sender=queries.sender_name(session),
+        sender=queries.get_sender_name(session),
         address=address or user.email,
         name=user.person.name,
         subject_type=about.__tablename__,
@@ -38,9 +38,9 @@ def queue_invitation(session: Session, invitation: Invitation, *, link: str, by:
     """The e-mail holds the only copy of the link."""
     email = render_email(
         "association/accounts/email/invitation.txt",
-        association=queries.sender_name(session),
+        association=queries.get_sender_name(session),
         inviter=by,
-        providers=queries.name_password_alternatives(invitation.user),
+        providers=queries.describe_password_alternatives(invitation.user),
         link=link,
         last_day=clock.local_date(invitation.expires_at),
     )
@@ -51,7 +51,7 @@ def queue_password_reset(session: Session, invitation: Invitation, token: str) -
     """The e-mail holds the only copy of the link."""
     email = render_email(
         "association/accounts/email/password_reset.txt",
-        association=queries.sender_name(session),
+        association=queries.get_sender_name(session),
         link=build_invitation_url(token),
     )
     _queue(session, email, invitation)
@@ -60,7 +60,7 @@ def queue_password_reset(session: Session, invitation: Invitation, token: str) -
 def queue_factors_reset(session: Session, user: User, *, by: str) -> None:
     email = render_email(
         "association/accounts/email/factors_reset.txt",
-        association=queries.sender_name(session),
+        association=queries.get_sender_name(session),
         editor=by,
     )
     _queue(session, email, user)
@@ -70,7 +70,7 @@ def queue_address_changed(session: Session, user: User, *, to: str, by: str) -> 
     """Warn the former address, ``to``, that the account now has another one."""
     email = render_email(
         "association/accounts/email/address_changed.txt",
-        association=queries.sender_name(session),
+        association=queries.get_sender_name(session),
         editor=by,
         address=user.email,
     )
@@ -80,7 +80,7 @@ def queue_address_changed(session: Session, user: User, *, to: str, by: str) -> 
 def queue_identity_linked(session: Session, identity: OutsideIdentity) -> None:
     email = render_email(
         "association/accounts/email/identity_linked.txt",
-        association=queries.sender_name(session),
+        association=queries.get_sender_name(session),
         identity=identity,
     )
     _queue(session, email, identity.user)
@@ -89,7 +89,7 @@ def queue_identity_linked(session: Session, identity: OutsideIdentity) -> None:
 def queue_identity_pending(session: Session, identity: OutsideIdentity) -> None:
     email = render_email(
         "association/accounts/email/identity_pending.txt",
-        association=queries.sender_name(session),
+        association=queries.get_sender_name(session),
         identity=identity,
     )
     _queue(session, email, identity.user)
@@ -98,7 +98,7 @@ def queue_identity_pending(session: Session, identity: OutsideIdentity) -> None:
 def queue_identity_unlinked(session: Session, identity: OutsideIdentity, *, by: str) -> None:
     email = render_email(
         "association/accounts/email/identity_unlinked.txt",
-        association=queries.sender_name(session),
+        association=queries.get_sender_name(session),
         identity=identity,
         editor=by,
     )
@@ -108,7 +108,7 @@ def queue_identity_unlinked(session: Session, identity: OutsideIdentity, *, by: 
 def queue_no_password(session: Session, user: User, providers: list[str]) -> None:
     email = render_email(
         "association/accounts/email/no_password.txt",
-        association=queries.sender_name(session),
+        association=queries.get_sender_name(session),
         providers=providers,
     )
     _queue(session, email, user)

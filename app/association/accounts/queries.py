@@ -117,7 +117,7 @@ class OpenSession:
             raise DomainError("outside.opened_with_eid")
 
 
-def _people() -> Select[*tuple[Any, ...]]:
+def _select_people() -> Select[*tuple[Any, ...]]:
     return (
         select(
             Person.id,
@@ -140,24 +140,26 @@ def _people() -> Select[*tuple[Any, ...]]:
     )
 
 
-def people(session: Session) -> list[PersonRow]:
+def list_people(session: Session) -> list[PersonRow]:
     """Return everybody in the register, by Swedish alphabet."""
-    rows = db.fetch_all(session, PersonRow, _people())
+    rows = db.fetch_all(session, PersonRow, _select_people())
     counts = Counter(row.sort_key for row in rows)
     return [replace(row, has_namesake=True) if counts[row.sort_key] > 1 else row for row in rows]
 
 
 def person(session: Session, person_id: int) -> PersonRow:
     """Return one person; raises NotFound."""
-    return db.or_404(db.fetch_first(session, PersonRow, _people().where(Person.id == person_id)))
+    return db.or_404(
+        db.fetch_first(session, PersonRow, _select_people().where(Person.id == person_id))
+    )
 
 
-def person_entity(session: Session, person_id: int) -> Person:
+def get_person_entity(session: Session, person_id: int) -> Person:
     """Return the person's row with its login, for changing it; raises NotFound."""
     return db.or_404(session.get(Person, person_id, options=[joinedload(Person.user)]))
 
 
-def former_names(session: Session, since: datetime) -> dict[int, str]:
+def map_former_names(session: Session, since: datetime) -> dict[int, str]:
     """Map each person edited since a moment to the name they had at that moment."""
     edits = session.execute(
         select(Person, AuditEntry.details)
@@ -165,42 +167,49 @@ def former_names(session: Session, since: datetime) -> dict[int, str]:
         .where(AuditEntry.action == "accounts.edit_person", AuditEntry.at >= since)
         .order_by(AuditEntry.id.desc())
     )
-    then: dict[int, dict[str, str]] = {}
+    fields_by_person: dict[int, dict[str, str]] = {}
     for person, details in edits:
-        now = {"given_name": person.given_name, "family_name": person.family_name}
-        then[person.id] = then.get(person.id, now) | details.get("before", {})
-    return {key: f"{was['given_name']} {was['family_name']}".strip() for key, was in then.items()}
+        current_fields = {"given_name": person.given_name, "family_name": person.family_name}
+        fields_by_person[person.id] = fields_by_person.get(person.id, current_fields) | details.get(
+            "before", {}
+        )
+    return {
+        person_id: f"{fields['given_name']} {fields['family_name']}".strip()
+        for person_id, fields in fields_by_person.items()
+    }
 
 
-def others_at(session: Session, email: str, person_id: int) -> bool:
+def is_email_shared(session: Session, email: str, person_id: int) -> bool:
     """Say whether anybody else in the register shares an address."""
     shared = select(Person.id).where(Person.email == email, Person.id != person_id)
     return session.scalar(shared.limit(1)) is not None
 
 
-def user_by_email(session: Session, email: str) -> User | None:
+def find_user_by_email(session: Session, email: str) -> User | None:
     """Return the login with this e-mail address, open or closed, with its person."""
-    statement = select(User).where(User.email == domain.fold_email(email))
+    statement = select(User).where(User.email == domain.normalize_email(email))
     return session.scalar(statement.options(joinedload(User.person)))
 
 
-def user(session: Session, user_id: int) -> User:
+def get_user(session: Session, user_id: int) -> User:
     """Return one login with its person; raises NotFound."""
     return db.or_404(session.get(User, user_id, options=[joinedload(User.person)]))
 
 
-def open_session(session: Session, token: str, *, now: datetime) -> OpenSession | None:
+def find_open_session(session: Session, token: str, *, now: datetime) -> OpenSession | None:
     """Return the valid session for a token, in one query; None if unknown or expired."""
-    behind = _behind(
+    statement = _select_open_session(
         token_hash=domain.hash_token(token),
-        opened=now - domain.ABSOLUTE_LIFE,
-        seen=now - domain.IDLE_LIFE,
+        opened_after=now - domain.ABSOLUTE_LIFE,
+        seen_after=now - domain.IDLE_LIFE,
     )
-    return db.fetch_first(session, OpenSession, behind)
+    return db.fetch_first(session, OpenSession, statement)
 
 
 @prepared
-def _behind(*, token_hash: str, opened: datetime, seen: datetime) -> Statement:
+def _select_open_session(
+    *, token_hash: str, opened_after: datetime, seen_after: datetime
+) -> Statement:
     return (
         select(
             LoginSession.id,
@@ -217,42 +226,44 @@ def _behind(*, token_hash: str, opened: datetime, seen: datetime) -> Statement:
         .join(Person, Person.id == User.person_id)
         .where(
             LoginSession.token_hash == token_hash,
-            *_open(opened, seen),
+            *_build_open_conditions(opened_after, seen_after),
             User.closed_at.is_(None),
         )
     )
 
 
-def user_behind(session: Session, token: str) -> int | None:
+def find_user_id_by_token(session: Session, token: str) -> int | None:
     """Return the id of the user a session token belongs to, even if it has expired."""
     return session.scalar(
         select(LoginSession.user_id).where(LoginSession.token_hash == domain.hash_token(token))
     )
 
 
-def open_sessions(session: Session, user_id: int, *, now: datetime) -> Sequence[LoginSession]:
+def list_open_sessions(session: Session, user_id: int, *, now: datetime) -> Sequence[LoginSession]:
     """Return the person's open sessions, the latest used first."""
-    lasts = _open(now - domain.ABSOLUTE_LIFE, now - domain.IDLE_LIFE)
-    own = select(LoginSession).where(LoginSession.user_id == user_id, *lasts)
+    is_open = _build_open_conditions(now - domain.ABSOLUTE_LIFE, now - domain.IDLE_LIFE)
+    statement = select(LoginSession).where(LoginSession.user_id == user_id, *is_open)
     latest_first = LoginSession.last_seen_at.desc(), LoginSession.id.desc()
-    return session.scalars(own.order_by(*latest_first)).all()
+    return session.scalars(statement.order_by(*latest_first)).all()
 
 
-def _open(opened: datetime, seen: datetime) -> tuple[ColumnElement[bool], ...]:
+def _build_open_conditions(
+    opened_after: datetime, seen_after: datetime
+) -> tuple[ColumnElement[bool], ...]:
     """Build SQL conditions for unrevoked sessions opened and used after these moments."""
     row = LoginSession
-    return row.revoked_at.is_(None), row.created_at > opened, row.last_seen_at > seen
+    return row.revoked_at.is_(None), row.created_at > opened_after, row.last_seen_at > seen_after
 
 
-def session_of(session: Session, user_id: int, session_id: int) -> LoginSession:
+def get_login_session(session: Session, user_id: int, session_id: int) -> LoginSession:
     """Return one of the person's own sessions; raises NotFound for anybody else's."""
-    found = session.scalar(
+    login_session = session.scalar(
         select(LoginSession).where(LoginSession.id == session_id, LoginSession.user_id == user_id)
     )
-    return db.or_404(found)
+    return db.or_404(login_session)
 
 
-def previous_login(session: Session, user_id: int) -> datetime | None:
+def find_previous_login_time(session: Session, user_id: int) -> datetime | None:
     """Return when the person logged in the time before the present one."""
     return db.fetch_rows(session, _select_previous_login(user_id=user_id)).scalar()
 
@@ -268,7 +279,7 @@ def _select_previous_login(*, user_id: int) -> Statement:
     )
 
 
-def invitation(session: Session, token: str) -> Invitation | None:
+def find_invitation(session: Session, token: str) -> Invitation | None:
     """Return the invitation for a token with its login and person, whatever its state.
 
     In a writing transaction the row is locked, so that a link is used only once.
@@ -281,7 +292,7 @@ def invitation(session: Session, token: str) -> Invitation | None:
     )
 
 
-def waiting_invitations(session: Session, user_id: int) -> Sequence[Invitation]:
+def list_unused_invitations(session: Session, user_id: int) -> Sequence[Invitation]:
     """Return the login's invitations that have not been used, oldest first."""
     return session.scalars(
         select(Invitation)
@@ -290,7 +301,7 @@ def waiting_invitations(session: Session, user_id: int) -> Sequence[Invitation]:
     ).all()
 
 
-def failures(session: Session, key: str, *, since: datetime) -> Sequence[datetime]:
+def list_failure_times(session: Session, key: str, *, since: datetime) -> Sequence[datetime]:
     """Return the times of failed attempts with this key since a moment, newest first."""
     return session.scalars(
         select(models.LoginAttempt.at)
@@ -324,29 +335,31 @@ class SecondFactors:
         return self.app_ready or bool(self.passkeys)
 
 
-def second_factors(session: Session, user_id: int) -> SecondFactors:
+def load_second_factors(session: Session, user_id: int) -> SecondFactors:
     """Return a login's second factors, passkeys in the order they were added."""
     totp = session.scalar(select(Totp).where(Totp.user_id == user_id))
     passkeys = session.scalars(
         select(Passkey).where(Passkey.user_id == user_id).order_by(Passkey.id)
     ).all()
-    left = select(func.count(models.RecoveryCode.id)).where(
+    unused_code_count = select(func.count(models.RecoveryCode.id)).where(
         models.RecoveryCode.user_id == user_id, models.RecoveryCode.used_at.is_(None)
     )
-    factors = SecondFactors(totp, passkeys, session.scalar(left) or 0, list_eids(session, user_id))
-    if factors.eids and not (factors.enrolled and user(session, user_id).password_hash):
+    factors = SecondFactors(
+        totp, passkeys, session.scalar(unused_code_count) or 0, list_eids(session, user_id)
+    )
+    if factors.eids and not (factors.enrolled and get_user(session, user_id).password_hash):
         return replace(factors, is_eid_only=True)
     return factors
 
 
 def has_second_factor(session: Session, user_id: int) -> bool:
     """Check whether a user has a confirmed authenticator app or a passkey."""
-    app = select(Totp.id).where(Totp.user_id == user_id, Totp.confirmed_at.is_not(None))
-    key = select(Passkey.id).where(Passkey.user_id == user_id)
-    return bool(session.scalar(select(app.exists() | key.exists())))
+    totp = select(Totp.id).where(Totp.user_id == user_id, Totp.confirmed_at.is_not(None))
+    passkey = select(Passkey.id).where(Passkey.user_id == user_id)
+    return bool(session.scalar(select(totp.exists() | passkey.exists())))
 
 
-def help_given(
+def list_interventions(
     session: Session, user: User, actions: tuple[str, ...], *, since: datetime
 ) -> list[AuditEntry]:
     """List the latest audit entry for each action that others took on a user's login.
@@ -354,7 +367,7 @@ def help_given(
     These are the actions that could let them log in as the user: a reset of second factors, a
     changed address, a link to a new password. Oldest first.
     """
-    last = (
+    latest_ids = (
         select(func.max(AuditEntry.id))
         .where(
             AuditEntry.subject_type == Person.__tablename__,
@@ -365,17 +378,17 @@ def help_given(
         )
         .group_by(AuditEntry.action)
     )
-    entries = select(AuditEntry).where(AuditEntry.id.in_(last)).order_by(AuditEntry.id)
+    entries = select(AuditEntry).where(AuditEntry.id.in_(latest_ids)).order_by(AuditEntry.id)
     return list(session.scalars(entries))
 
 
-def sender_name(session: Session) -> str:
+def get_sender_name(session: Session) -> str:
     """Return the issuer name shown in login e-mails and authenticator apps."""
-    head = organisation.page_head(session)
+    head = organisation.find_page_head(session)
     return head.name if head and head.name else "Klubba"
 
 
-def pending_login(session: Session, token: str, *, now: datetime) -> PendingLogin | None:
+def find_pending_login(session: Session, token: str, *, now: datetime) -> PendingLogin | None:
     """Return the login that waits for its second factor; None when it has lapsed or is used."""
     return session.scalar(
         select(PendingLogin)
@@ -394,7 +407,7 @@ def list_providers() -> Sequence[Provider]:
     return cast("Sequence[Provider]", get_extension("login_providers"))
 
 
-def name_password_alternatives(login: User | None) -> str:
+def describe_password_alternatives(login: User | None) -> str:
     """Name the providers for an invitation's text; none for somebody who has a password."""
     if login is not None and login.password_hash is not None:
         return ""
@@ -404,7 +417,7 @@ def name_password_alternatives(login: User | None) -> str:
 def list_eids(session: Session, user_id: int) -> list[Provider]:
     """List the e-ID providers at which the user has an accepted identity."""
     providers = [provider for provider in list_providers() if provider.is_eid]
-    issuers = user(session, user_id).bound_issuers if providers else ()
+    issuers = get_user(session, user_id).bound_issuers if providers else ()
     return [provider for provider in providers if provider.issuer in issuers]
 
 

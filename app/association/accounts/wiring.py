@@ -21,14 +21,14 @@ def init_app(app: Flask) -> None:
     manager.init_app(app, add_context_processor=False)  # pages are given the actor
     # A stolen cookie is met by sessions that can be revoked; a changed address is nothing odd.
     manager.session_protection = None
-    manager.user_loader(routes.load_signed_in)
+    manager.user_loader(routes.load_session_user)
     app.register_blueprint(routes.pages)
     app.register_blueprint(entry_links.pages)
-    app.before_request(routes.ask_for_second_factor)
+    app.before_request(routes.redirect_limited_login)
     app.cli.add_command(cli.accounts)
-    worker.periodic_tasks.subscribe(sessions.tidy)
-    conditions.health_checks.subscribe(strong.authenticator_apps)
-    secret_check.checks.subscribe(strong.authenticator_apps)
+    worker.periodic_tasks.subscribe(sessions.delete_expired_records)
+    conditions.health_checks.subscribe(strong.check_authenticator_apps)
+    secret_check.checks.subscribe(strong.check_authenticator_apps)
     _init_outside_logins(app)
     menu.add_item(
         app,
@@ -53,8 +53,8 @@ def _init_outside_logins(app: Flask) -> None:
     errors.register_messages(outside.SENTENCES)
     app.jinja_env.globals.update(login_providers=queries.list_providers)
     app.before_request(routes.refuse_issuing_after_eid)
-    app.register_error_handler(outside.ConfirmationNeeded, visits.leave_to_confirm)
+    app.register_error_handler(outside.ConfirmationNeeded, visits.redirect_to_eid_confirmation)
     hooks.tasks.subscribe(bindings.list_comparison_tasks)
-    worker.periodic_tasks.subscribe(attempts.delete_old)
+    worker.periodic_tasks.subscribe(attempts.delete_old_attempts)
     conditions.health_checks.subscribe(providers.check_providers)
     audit_chain.verifications.subscribe(confirmations.verify_evidence)

@@ -13,32 +13,34 @@ from app.kernel.mail import outbox
 from app.kernel.mail.outbox import OutboxMessage
 
 
-def undelivered(session: Session, *, limit: int) -> list[OutboxMessage]:
+def list_undelivered(session: Session, *, limit: int) -> list[OutboxMessage]:
     """List the undelivered e-mails that await a decision, newest first."""
     statement = select(OutboxMessage).where(*outbox.undelivered_filters())
-    newest = statement.order_by(OutboxMessage.failed_at.desc(), OutboxMessage.id.desc())
-    return list(session.scalars(newest.limit(limit)))
+    newest_first = statement.order_by(OutboxMessage.failed_at.desc(), OutboxMessage.id.desc())
+    return list(session.scalars(newest_first.limit(limit)))
 
 
-def number_undelivered(session: Session) -> int:
-    statement = _select_number_undelivered(since=clock.now() - outbox.UNDELIVERED_MAX_AGE)
+def count_undelivered(session: Session) -> int:
+    statement = _select_undelivered_count(since=clock.now() - outbox.UNDELIVERED_MAX_AGE)
     return db.fetch_rows(session, statement).scalar() or 0
 
 
 @db.prepared
-def _select_number_undelivered(*, since: datetime) -> db.Statement:
+def _select_undelivered_count(*, since: datetime) -> db.Statement:
     return select(func.count()).select_from(OutboxMessage).where(*outbox.undelivered_filters(since))
 
 
-def letter(session: Session, message_id: int) -> OutboxMessage:
+def lock_message(session: Session, message_id: int) -> OutboxMessage:
     """Return an outbox message, locked until the transaction ends; raises NotFound."""
     return db.or_404(session.get(OutboxMessage, message_id, with_for_update=True))
 
 
-def people_at(session: Session, addresses: Iterable[str]) -> dict[str, tuple[int, str]]:
+def map_people_by_email(session: Session, addresses: Iterable[str]) -> dict[str, tuple[int, str]]:
     """Map each lower-cased address to the (id, name) of its holder in the register."""
-    wanted = {address.lower() for address in addresses}
+    lowered_addresses = {address.lower() for address in addresses}
     # Lowered in Python too: SQLite leaves Å as it is.
-    holds = or_(Person.email.in_(wanted), func.lower(Person.email).in_(wanted))
-    rows = session.scalars(select(Person).where(holds).order_by(Person.id.desc()))
+    has_address = or_(
+        Person.email.in_(lowered_addresses), func.lower(Person.email).in_(lowered_addresses)
+    )
+    rows = session.scalars(select(Person).where(has_address).order_by(Person.id.desc()))
     return {person.email.lower(): (person.id, person.name) for person in rows}

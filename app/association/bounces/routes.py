@@ -15,7 +15,7 @@ from app.kernel.mail.outbox import get_status
 from app.kernel.text.swedish import pluralize
 
 SEND_AGAIN = permission("letters.send_again", is_office)
-SHOWN = 50
+MAX_LISTED = 50
 pages = Blueprint("letters", __name__, url_prefix="/brev")
 
 
@@ -24,15 +24,20 @@ pages = Blueprint("letters", __name__, url_prefix="/brev")
 def index() -> ViewResponse:
     """List undelivered e-mails with the server's reply and where to correct the address."""
     session = db.session()
-    found = queries.undelivered(session, limit=SHOWN)
-    people = queries.people_at(session, (one.recipient for one in found))
+    messages = queries.list_undelivered(session, limit=MAX_LISTED)
+    people = queries.map_people_by_email(session, (message.recipient for message in messages))
     rows = []
-    for one in found:
-        chosen_at = next(filter(None, (ask(session, one) for ask in services.addressed_at)), None)
-        person = people.get(one.recipient.lower())
-        rows.append({"letter": one, "told": get_status(one), "person": person, "at": chosen_at})
-    number = queries.number_undelivered(session)
-    return render_template("association/bounces/index.html", rows=rows, number=number)
+    for message in messages:
+        address_url = next(
+            filter(None, (subscriber(session, message) for subscriber in services.addressed_at)),
+            None,
+        )
+        person = people.get(message.recipient.lower())
+        rows.append(
+            {"letter": message, "told": get_status(message), "person": person, "at": address_url}
+        )
+    total = queries.count_undelivered(session)
+    return render_template("association/bounces/index.html", rows=rows, number=total)
 
 
 @pages.post("/<int:message_id>/igen")
@@ -40,7 +45,7 @@ def index() -> ViewResponse:
 def again(message_id: int) -> ViewResponse:
     """Resend an undelivered e-mail to the address now in the register."""
     with db.transaction() as session:
-        address = services.send_again(session, actor=require_actor(), message_id=message_id)
+        address = services.resend_email(session, actor=require_actor(), message_id=message_id)
     return flash_and_redirect(f"Meddelandet skickas igen till {address}.", "letters.index")
 
 
@@ -49,14 +54,14 @@ def again(message_id: int) -> ViewResponse:
 def not_needed(message_id: int) -> ViewResponse:
     """Dismiss an undelivered e-mail from the list."""
     with db.transaction() as session:
-        services.set_aside(session, actor=require_actor(), message_id=message_id)
+        services.dismiss_email(session, actor=require_actor(), message_id=message_id)
     return flash_and_redirect("Meddelandet är borttaget från listan.", "letters.index")
 
 
-def letter_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
+def list_undelivered_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """Return a single task for all undelivered e-mails, if there are any."""
-    number = queries.number_undelivered(session) if actor.may(SEND_AGAIN) else 0
-    if not number:
+    count = queries.count_undelivered(session) if actor.may(SEND_AGAIN) else 0
+    if not count:
         return []
-    what = pluralize(number, "ett meddelande", "meddelanden")
-    return [Task(f"Skicka om {what} som inte kom fram", url_for("letters.index"))]
+    count_text = pluralize(count, "ett meddelande", "meddelanden")
+    return [Task(f"Skicka om {count_text} som inte kom fram", url_for("letters.index"))]

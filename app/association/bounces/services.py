@@ -11,32 +11,32 @@ from app.kernel.mail import outbox
 addressed_at: Hook[[Session, outbox.OutboxMessage], str | None] = Hook()
 """Answers with the page where a letter's address is chosen, when that is not the register."""
 
-_note = audit_log.Recorder("letters")
+_record_audit = audit_log.Recorder("letters")
 
 
-def send_again(session: Session, *, actor: Actor | None, message_id: int) -> str:
+def resend_email(session: Session, *, actor: Actor | None, message_id: int) -> str:
     """Requeue an undelivered e-mail and return its address. Idempotent.
 
     Raises:
         NotFound: when there is no such letter.
     """
-    found = queries.letter(session, message_id)
-    if found.failed_at is not None:
-        outbox.resend(found)
-        sentence = f"skickade meddelandet ”{found.heading}” igen till {found.recipient}"
-        _note(session, actor, found, "sent_again", sentence)
-    return found.recipient
+    message = queries.lock_message(session, message_id)
+    if message.failed_at is not None:
+        outbox.resend(message)
+        sentence = f"skickade meddelandet ”{message.heading}” igen till {message.recipient}"
+        _record_audit(session, actor, message, "sent_again", sentence)
+    return message.recipient
 
 
-def set_aside(session: Session, *, actor: Actor | None, message_id: int) -> None:
+def dismiss_email(session: Session, *, actor: Actor | None, message_id: int) -> None:
     """Mark an undelivered e-mail as not needed.
 
     Raises:
         NotFound: when there is no such letter.
     """
-    found = queries.letter(session, message_id)
-    if outbox.dismiss(found):
+    message = queries.lock_message(session, message_id)
+    if outbox.dismiss(message):
         sentence = (
-            f"registrerade att meddelandet ”{found.heading}” till {found.recipient} inte behövs"
+            f"registrerade att meddelandet ”{message.heading}” till {message.recipient} inte behövs"
         )
-        _note(session, actor, found, "set_aside", sentence)
+        _record_audit(session, actor, message, "set_aside", sentence)

@@ -8,4 +8,4 @@ from app.kernel.core.hooks import tasks
 
 def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
-    tasks.subscribe(routes.letter_tasks)
+    tasks.subscribe(routes.list_undelivered_tasks)

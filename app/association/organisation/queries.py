@@ -107,19 +107,21 @@ def find_association(session: Session) -> Association | None:
     return session.get(Association, 1)
 
 
-def page_head(session: Session) -> PageHead | None:
+def find_page_head(session: Session) -> PageHead | None:
     """Return the name and addresses that pages show of the association, or None before set-up."""
-    return db.memoize(session, "page_head", lambda: db.fetch_first(session, PageHead, _page_head()))
+    return db.memoize(
+        session, "page_head", lambda: db.fetch_first(session, PageHead, _select_page_head())
+    )
 
 
-def hidden_features(session: Session) -> frozenset[Feature]:
+def get_hidden_features(session: Session) -> frozenset[Feature]:
     """Return the features that are turned off. A page has read them already, for its header."""
-    head = page_head(session)
+    head = find_page_head(session)
     return head.hidden if head else frozenset()
 
 
 @prepared
-def _page_head() -> Statement:
+def _select_page_head() -> Statement:
     return select(
         Association.name,
         Association.email,
@@ -131,50 +133,56 @@ def _page_head() -> Statement:
     )
 
 
-def one(session: Session, kind: type[R], row_id: int) -> R:
+def get_row(session: Session, model: type[R], row_id: int) -> R:
     """Return a row of a model by its id; raises NotFound."""
-    return db.or_404(session.get(kind, row_id))
+    return db.or_404(session.get(model, row_id))
 
 
 def get_association(session: Session) -> Association:
     """Return the association; raises NotFound before the set-up."""
-    return one(session, Association, 1)
+    return get_row(session, Association, 1)
 
 
-def _lasts(last_day: InstrumentedAttribute[date | None], day: date | None) -> ColumnElement[bool]:
+def _not_ended_before(
+    last_day: InstrumentedAttribute[date | None], day: date | None
+) -> ColumnElement[bool]:
     """Build the SQL condition "has not ended before the day"; always true without a day."""
     return sa.true() if day is None else or_(last_day.is_(None), last_day >= day)
 
 
-def members(session: Session, day: date | None = None) -> Sequence[MemberOrganisation]:
+def list_members(session: Session, day: date | None = None) -> Sequence[MemberOrganisation]:
     """Return the member organisations in their own order; with a day, those that remain on it."""
-    found = select(MemberOrganisation).where(_lasts(MemberOrganisation.left_on, day))
-    return session.scalars(found.order_by(MemberOrganisation.position, MemberOrganisation.id)).all()
+    statement = select(MemberOrganisation).where(_not_ended_before(MemberOrganisation.left_on, day))
+    return session.scalars(
+        statement.order_by(MemberOrganisation.position, MemberOrganisation.id)
+    ).all()
 
 
-def bodies(session: Session, day: date | None = None) -> Sequence[Body]:
+def list_bodies(session: Session, day: date | None = None) -> Sequence[Body]:
     """Return the bodies, the board first; with a day, those that exist on it."""
     rank = case({BodyKind.BOARD: 0, BodyKind.PREPARATORY: 2}, value=Body.kind, else_=1)
-    found = select(Body).where(_lasts(Body.ended_on, day))
-    return session.scalars(found.order_by(rank, Body.name, Body.id)).all()
+    statement = select(Body).where(_not_ended_before(Body.ended_on, day))
+    return session.scalars(statement.order_by(rank, Body.name, Body.id)).all()
 
 
 def find_preparatory_group(session: Session, day: date) -> Body | None:
-    return next((body for body in bodies(session, day) if body.kind is BodyKind.PREPARATORY), None)
+    return next(
+        (body for body in list_bodies(session, day) if body.kind is BodyKind.PREPARATORY), None
+    )
 
 
-def body(session: Session, body_id: int) -> Body:
+def get_body(session: Session, body_id: int) -> Body:
     """Return one body; raises NotFound."""
-    return one(session, Body, body_id)
+    return get_row(session, Body, body_id)
 
 
-def board(session: Session) -> Body:
+def get_board(session: Session) -> Body:
     """Return the association's board; raises NotFound before the set-up."""
-    return db.or_404(db.memoize(session, "board", lambda: session.scalar(_board())))
+    return db.or_404(db.memoize(session, "board", lambda: session.scalar(_select_board())))
 
 
 @cache
-def _board() -> Select[Body]:
+def _select_board() -> Select[Body]:
     return (
         select(Body)
         .where(Body.kind == BodyKind.BOARD)
@@ -183,11 +191,11 @@ def _board() -> Select[Body]:
     )
 
 
-def _valid(day: date) -> ColumnElement[bool]:
-    return and_(Seat.valid_from <= day, _lasts(Seat.valid_to, day))
+def _seat_valid_on(day: date) -> ColumnElement[bool]:
+    return and_(Seat.valid_from <= day, _not_ended_before(Seat.valid_to, day))
 
 
-def _seats() -> Select[*tuple[Any, ...]]:
+def _select_seats() -> Select[*tuple[Any, ...]]:
     """Return the statement behind every list of seats: rank, order of call, name."""
     return (
         select(
@@ -216,26 +224,26 @@ def _seats() -> Select[*tuple[Any, ...]]:
     )
 
 
-def _rows(session: Session, *where: ColumnElement[bool]) -> list[SeatRow]:
-    return db.fetch_all(session, SeatRow, _seats().where(*where))
+def _fetch_seats(session: Session, *where: ColumnElement[bool]) -> list[SeatRow]:
+    return db.fetch_all(session, SeatRow, _select_seats().where(*where))
 
 
-def seats_at(session: Session, *, body_id: int, day: date) -> list[SeatRow]:
+def list_seats_on(session: Session, *, body_id: int, day: date) -> list[SeatRow]:
     """List the seats in a body on a day (rule F11).
 
     In order: chair, vice chair, regulars, substitutes (by order of call, then by name), members.
     """
-    return db.fetch_all(session, SeatRow, _seats_at(body_id=body_id, day=day))
+    return db.fetch_all(session, SeatRow, _select_seats_on(body_id=body_id, day=day))
 
 
 @prepared
-def _seats_at(*, body_id: int, day: date) -> Statement:
-    return _seats().where(Seat.body_id == body_id, _valid(day))
+def _select_seats_on(*, body_id: int, day: date) -> Statement:
+    return _select_seats().where(Seat.body_id == body_id, _seat_valid_on(day))
 
 
-def office_at(session: Session, day: date) -> list[SeatRow]:
+def list_office_seats(session: Session, day: date) -> list[SeatRow]:
     """Return the director and the administrators on a day."""
-    return _rows(session, Seat.role.in_(sorted(OFFICE_ROLES)), _valid(day))
+    return _fetch_seats(session, Seat.role.in_(sorted(OFFICE_ROLES)), _seat_valid_on(day))
 
 
 def list_coming_starts(session: Session, day: date) -> Sequence[date]:
@@ -244,14 +252,14 @@ def list_coming_starts(session: Session, day: date) -> Sequence[date]:
     return session.scalars(starts.order_by(Seat.valid_from.desc())).all()
 
 
-def all_seats_at(session: Session, day: date) -> list[SeatRow]:
+def list_all_seats_on(session: Session, day: date) -> list[SeatRow]:
     """Return every seat that is valid on a day, in bodies and outside them."""
-    return _rows(session, _valid(day))
+    return _fetch_seats(session, _seat_valid_on(day))
 
 
-def seats_in(session: Session, *, body_id: int) -> list[SeatRow]:
+def list_body_seats(session: Session, *, body_id: int) -> list[SeatRow]:
     """Return every seat that a body has had, has or will have."""
-    return _rows(session, Seat.body_id == body_id)
+    return _fetch_seats(session, Seat.body_id == body_id)
 
 
 def list_meeting_seats(session: Session, day: date) -> list[SeatRow]:
@@ -261,47 +269,53 @@ def list_meeting_seats(session: Session, day: date) -> list[SeatRow]:
 
 @prepared
 def _select_meeting_seats(*, day: date) -> Statement:
-    return _seats().where(Body.kind.in_(sorted(domain.MEETS)), _lasts(Body.ended_on, day))
+    return _select_seats().where(
+        Body.kind.in_(sorted(domain.MEETS)), _not_ended_before(Body.ended_on, day)
+    )
 
 
 def list_committee_seats(session: Session, person_id: int, day: date) -> list[SeatRow]:
     """Return a person's seats in presidium and committees that have not ended before a day."""
     in_committee = Body.kind.in_(sorted(domain.COMMITTEES))
-    return _rows(session, Seat.person_id == person_id, in_committee, _lasts(Seat.valid_to, day))
+    return _fetch_seats(
+        session, Seat.person_id == person_id, in_committee, _not_ended_before(Seat.valid_to, day)
+    )
 
 
-def seats_outside_bodies(session: Session) -> list[SeatRow]:
+def list_seats_outside_bodies(session: Session) -> list[SeatRow]:
     """Return the office's, auditors' and applicants' assignments, past and coming ones too."""
-    return _rows(session, Seat.role.not_in(sorted(domain.BODY_ROLES)))
+    return _fetch_seats(session, Seat.role.not_in(sorted(domain.BODY_ROLES)))
 
 
-def every_seat_of(session: Session, person_id: int) -> list[SeatRow]:
+def list_person_seats(session: Session, person_id: int) -> list[SeatRow]:
     """Return every seat that a person has had, has or will have."""
-    return _rows(session, Seat.person_id == person_id)
+    return _fetch_seats(session, Seat.person_id == person_id)
 
 
-def term_words(session: Session, person_id: int, day: date) -> str:
+def describe_term_gap(session: Session, person_id: int, day: date) -> str:
     """Describe when a person's last seat ended and the next begins; empty if seated."""
-    seats = every_seat_of(session, person_id)
-    ends = [(one.valid_to, one) for one in seats if one.valid_to and one.valid_to < day]
-    starts = [(one.valid_from, one) for one in seats if one.valid_from > day]
+    seats = list_person_seats(session, person_id)
+    ends = [(seat.valid_to, seat) for seat in seats if seat.valid_to and seat.valid_to < day]
+    starts = [(seat.valid_from, seat) for seat in seats if seat.valid_from > day]
     if len(ends) + len(starts) < len(seats):
         return ""
-    told = []
+    sentences = []
     if ends:
-        told.append(_term("Ditt", "gällde till och med", *max(ends, key=itemgetter(0))))
+        sentences.append(
+            _describe_term("Ditt", "gällde till och med", *max(ends, key=itemgetter(0)))
+        )
     if starts:
-        which = "Ditt nästa" if ends else "Ditt"
-        told.append(_term(which, "börjar", *min(starts, key=itemgetter(0))))
-    return " ".join(told)
+        determiner = "Ditt nästa" if ends else "Ditt"
+        sentences.append(_describe_term(determiner, "börjar", *min(starts, key=itemgetter(0))))
+    return " ".join(sentences)
 
 
-def _term(which: str, verb: str, day: date, seat: SeatRow) -> str:
-    where = f" i {domain.in_text(seat.body_name)}" if seat.body_name else ""
-    return f"{which} uppdrag som {seat.role_word}{where} {verb} den {format_day(day)}."
+def _describe_term(determiner: str, verb: str, day: date, seat: SeatRow) -> str:
+    where = f" i {domain.format_mid_sentence(seat.body_name)}" if seat.body_name else ""
+    return f"{determiner} uppdrag som {seat.role_word}{where} {verb} den {format_day(day)}."
 
 
-def seats_of_person(
+def get_person_roles(
     session: Session, person_id: int, day: date
 ) -> frozenset[tuple[Role, int | None]]:
     """Return the person's (role, body id) pairs of a day."""
@@ -313,48 +327,48 @@ def load_seats(session: Session, actor: Actor, day: date) -> Actor:
 
     A group that prepares has members only: its chair is no chair of the board.
     """
-    held, coming, committee_ids = set(), set(), set()
-    for row in db.fetch_rows(session, _seats_of(person_id=actor.person_id, day=day)):
+    current_seats, coming_seats, committee_ids = set(), set(), set()
+    for row in db.fetch_rows(session, _select_person_seats(person_id=actor.person_id, day=day)):
         role = Role.MEMBER if row.kind is BodyKind.PREPARATORY else row.role
         if row.kind in domain.COMMITTEES:
             committee_ids.add(row.body_id)
         if row.valid_from <= day:
-            held.add((role, row.body_id))
+            current_seats.add((role, row.body_id))
         elif role in BOARD_ROLES:
-            coming.add(ComingSeat(row.body_id, row.valid_from, row.valid_to))
+            coming_seats.add(ComingSeat(row.body_id, row.valid_from, row.valid_to))
     return replace(
         actor,
-        seats=frozenset(held),
-        coming_seats=frozenset(coming),
+        seats=frozenset(current_seats),
+        coming_seats=frozenset(coming_seats),
         committee_ids=frozenset(committee_ids),
     )
 
 
 @prepared
-def _seats_of(*, person_id: int, day: date) -> Statement:
+def _select_person_seats(*, person_id: int, day: date) -> Statement:
     return (
         select(Seat.role, Seat.body_id, Body.kind, Seat.valid_from, Seat.valid_to)
         .outerjoin(Body, Body.id == Seat.body_id)
-        .where(Seat.person_id == person_id, _lasts(Seat.valid_to, day))
+        .where(Seat.person_id == person_id, _not_ended_before(Seat.valid_to, day))
     )
 
 
-def assignments(session: Session, day: date) -> dict[int, list[str]]:
+def describe_assignments(session: Session, day: date) -> dict[int, list[str]]:
     """Map each person id to Swedish labels of the roles they hold on a day."""
-    words: dict[int, list[str]] = {}
-    for row in all_seats_at(session, day):
+    labels_by_person: dict[int, list[str]] = {}
+    for row in list_all_seats_on(session, day):
         where = f" i {row.body_name}" if row.body_name else ""
-        words.setdefault(row.person_id, []).append(f"{row.role_word}{where}")
-    return words
+        labels_by_person.setdefault(row.person_id, []).append(f"{row.role_word}{where}")
+    return labels_by_person
 
 
-def notice_boards(session: Session, day: date | None = None) -> Sequence[NoticeBoard]:
+def list_notice_boards(session: Session, day: date | None = None) -> Sequence[NoticeBoard]:
     """Return the boards on which the association announces (rule F7), the digital one first."""
-    found = select(NoticeBoard).where(_lasts(NoticeBoard.ended_on, day))
-    return session.scalars(found.order_by(NoticeBoard.digital.desc(), NoticeBoard.id)).all()
+    statement = select(NoticeBoard).where(_not_ended_before(NoticeBoard.ended_on, day))
+    return session.scalars(statement.order_by(NoticeBoard.digital.desc(), NoticeBoard.id)).all()
 
 
-def members_with_board_duty(session: Session, day: date) -> list[MemberOrganisation]:
+def list_members_with_board_duty(session: Session, day: date) -> list[MemberOrganisation]:
     """Return the kommuner and regions that are members on a day (rule F7)."""
     statement = select(MemberOrganisation).where(has_board_duty(day))
     return list(
@@ -381,7 +395,7 @@ def list_member_boards(session: Session, day: date) -> list[MemberBoard]:
 def _select_member_boards(*, day: date) -> Statement:
     in_force = and_(
         NoticeBoard.member_organisation_id == MemberOrganisation.id,
-        _lasts(NoticeBoard.ended_on, day),
+        _not_ended_before(NoticeBoard.ended_on, day),
     )
     return (
         select(
@@ -394,61 +408,69 @@ def _select_member_boards(*, day: date) -> Statement:
             NoticeBoard.registrar_email,
         )
         .outerjoin(NoticeBoard, in_force)
-        .where(_lasts(MemberOrganisation.left_on, day))
+        .where(_not_ended_before(MemberOrganisation.left_on, day))
         .order_by(MemberOrganisation.position, MemberOrganisation.id, NoticeBoard.id)
     )
 
 
-def last_position(session: Session) -> int:
+def get_last_member_position(session: Session) -> int:
     """Return the position of the last member organisation in lists, or 0."""
     return session.scalar(select(func.max(MemberOrganisation.position))) or 0
 
 
-def acted_in(session: Session, seat: Seat) -> bool:
+def has_acted_during_seat(session: Session, seat: Seat) -> bool:
     """Check whether the seat's holder has any audit log entry during its term."""
     begins = datetime.combine(seat.valid_from, time(), clock.STOCKHOLM)
-    acts = (
+    entries = (
         select(AuditEntry.id)
         .join(User, User.id == AuditEntry.user_id)
         .where(User.person_id == seat.person_id, AuditEntry.at >= begins)
     )
     if seat.valid_to is not None:
         ends = datetime.combine(seat.valid_to + timedelta(days=1), time(), clock.STOCKHOLM)
-        acts = acts.where(AuditEntry.at < ends)
-    return session.scalar(acts.limit(1)) is not None
+        entries = entries.where(AuditEntry.at < ends)
+    return session.scalar(entries.limit(1)) is not None
 
 
 @prepared
-def _settings() -> Statement:
+def _select_settings() -> Statement:
     """Select the settings and the bodies' § patterns in a single statement."""
-    none = (sa.literal(0).label(name) for name in ("id", "body_id", "from_year"))
-    stored = select(Setting.name, Setting.value, *none)
-    own = models.ParagraphPattern
-    patterns = select(own.pattern, sa.cast(sa.null(), sa.JSON), own.id, own.body_id, own.from_year)
+    padding = (sa.literal(0).label(name) for name in ("id", "body_id", "from_year"))
+    stored = select(Setting.name, Setting.value, *padding)
+    pattern_model = models.ParagraphPattern
+    patterns = select(
+        pattern_model.pattern,
+        sa.cast(sa.null(), sa.JSON),
+        pattern_model.id,
+        pattern_model.body_id,
+        pattern_model.from_year,
+    )
     return stored.union_all(patterns)
 
 
-def charter(session: Session) -> Charter:
+def get_charter(session: Session) -> Charter:
     """Return the association's settings, cached in sessions that do not write."""
-    return db.memoize(session, "charter", lambda: _charter(session))
+    return db.memoize(session, "charter", lambda: _load_charter(session))
 
 
-def _charter(session: Session) -> Charter:
+def _load_charter(session: Session) -> Charter:
     """Return the defaults with what is stored."""
-    stored = db.fetch_rows(session, _settings()).all()
+    stored = db.fetch_rows(session, _select_settings()).all()
     values = {
         row.name: row.value for row in stored if not row.id and row.name in domain.SETTING_NAMES
     }
-    own = [BodyPattern(row.body_id, row.from_year, row.name, row.id) for row in stored if row.id]
-    patterns = sorted(own, key=lambda one: (one.body_id, one.from_year))
+    body_patterns = [
+        BodyPattern(row.body_id, row.from_year, row.name, row.id) for row in stored if row.id
+    ]
+    patterns = sorted(body_patterns, key=lambda pattern: (pattern.body_id, pattern.from_year))
     return Charter(**values, paragraph_patterns=tuple(patterns))
 
 
-def login_factor(session: Session) -> LoginFactor:
+def get_login_factor(session: Session) -> LoginFactor:
     """Return when a login asks for a second factor, as the charter has it."""
-    return LoginFactor(charter(session).login_second_factor)
+    return LoginFactor(get_charter(session).login_second_factor)
 
 
-def stored_settings(session: Session) -> Sequence[Setting]:
+def list_stored_settings(session: Session) -> Sequence[Setting]:
     """Return the settings that differ from their defaults."""
     return session.scalars(select(Setting).order_by(Setting.name)).all()

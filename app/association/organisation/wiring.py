@@ -30,10 +30,10 @@ _PEOPLE = (
 def init_app(app: Flask) -> None:
     errors.register_messages(SENTENCES)
     errors.register_messages(FEATURE_SENTENCES)
-    ui.association_of_page.subscribe(routes.association_of_page)
-    tasks.subscribe(routes.association_tasks)
-    certificate_name.subscribe(services.name_of)
-    app.before_request(routes.set_up_first)
+    ui.association_of_page.subscribe(routes.find_association_for_header)
+    tasks.subscribe(routes.list_association_tasks)
+    certificate_name.subscribe(services.get_association_name)
+    app.before_request(routes.redirect_to_set_up)
     app.register_blueprint(routes.pages)
     app.cli.add_command(set_up_code)
     menu.add_item(

@@ -86,94 +86,102 @@ SINGLE = FilePart(
 )
 
 
-def written_row(file: Exporter, part: FilePart, row: Any) -> Json:
+def serialize_row(file: Exporter, part: FilePart, row: Any) -> Json:
     """Serialise the exported columns of a row that refers to no others."""
     values = {name: (column, getattr(row, name)) for name, column in part.columns()}
     return {
-        n: exchange.serialize_value(value)
-        for n, (c, value) in values.items()
-        if file.include_column(c, value)
+        name: exchange.serialize_value(value)
+        for name, (column, value) in values.items()
+        if file.include_column(column, value)
     }
 
 
-def read_row(part: FilePart, given: Json) -> dict[str, Any]:
+def deserialize_row(part: FilePart, exported: Json) -> dict[str, Any]:
     """Convert an exported row to column values."""
     return {
-        name: exchange.deserialize_value(one, given[name])
-        for name, one in part.columns()
-        if name in given
+        name: exchange.deserialize_value(column, exported[name])
+        for name, column in part.columns()
+        if name in exported
     }
 
 
-def shape_of(part: FilePart, **more: Json) -> Json:
+def build_row_schema(part: FilePart, **extra_properties: Json) -> Json:
     """Build the JSON schema of an exported row, with any extra properties."""
     columns = dict(part.columns())
-    needed = [name for name, one in columns.items() if exchange.is_required(one)]
+    required = [name for name, column in columns.items() if exchange.is_required(column)]
     return exchange.object_schema(
-        {name: exchange.column_schema(one) for name, one in columns.items()} | more,
-        [*needed, *more],
+        {name: exchange.column_schema(column) for name, column in columns.items()}
+        | extra_properties,
+        [*required, *extra_properties],
     )
 
 
-def twice(path: str, values: Iterable[Any], what: str) -> Iterator[JsonProblem]:
+def check_duplicates(path: str, values: Iterable[Any], label: str) -> Iterator[JsonProblem]:
     """Yield a problem for each repeated value; ``{}`` in the path stands for its index."""
-    seen: set[Any] = set()
-    for place, value in enumerate(values):
-        if value in seen:
-            yield JsonProblem(path.format(place), f"{what} finns redan i listan. Behåll en av dem.")
-        seen.add(value)
+    earlier_values: set[Any] = set()
+    for index, value in enumerate(values):
+        if value in earlier_values:
+            yield JsonProblem(
+                path.format(index), f"{label} finns redan i listan. Behåll en av dem."
+            )
+        earlier_values.add(value)
 
 
 KEY: Json = {"type": "string", "minLength": 1}
 
 
-class Named(Reference):
+class NamedReference(Reference):
     """A reference to a row that each association sets up itself: found by name, never created."""
 
     shape = WORDS
 
-    def __init__(self, model: type[Any], what: str, add: str) -> None:
-        self._model, self._what, self._add = model, what, add
+    def __init__(self, model: type[Any], label: str, pronoun: str) -> None:
+        self._model, self._what, self._add = model, label, pronoun
 
-    def serialize(self, file: Exporter, own: Any) -> str:
+    def serialize(self, file: Exporter, row_id: Any) -> str:
         """Return the name."""
-        return str(file.session.get_one(self._model, own).name)
+        return str(file.session.get_one(self._model, row_id).name)
 
-    def check_in_database(self, file: ValidationContext, given: Any) -> str | None:
+    def check_in_database(self, file: ValidationContext, reference: Any) -> str | None:
         """Return an error listing the existing names if this one is not in the database."""
-        ask = select(self._model.name).order_by(self._model.id)
-        names = file.memoize(self, lambda: file.session.scalars(ask).all())
-        if given in names:
+        statement = select(self._model.name).order_by(self._model.id)
+        names = file.memoize(self, lambda: file.session.scalars(statement).all())
+        if reference in names:
             return None
-        known = f" Nu finns: {', '.join(names) or 'inget'}."
-        return f"{self._what} {given} finns inte här. Lägg till {self._add} under Förbundet.{known}"
+        existing_text = f" Nu finns: {', '.join(names) or 'inget'}."
+        return (
+            f"{self._what} {reference} finns inte här. Lägg till {self._add} under "
+            f"Förbundet.{existing_text}"
+        )
 
-    def resolve(self, file: Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def resolve(self, file: Importer, reference: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the row with this name."""
-        found = select(self._model.id).where(self._model.name == given)
-        return int(file.session.scalars(found).one())
+        statement = select(self._model.id).where(self._model.name == reference)
+        return int(file.session.scalars(statement).one())
 
 
-class Somebody(Reference):
+class InlinePerson(Reference):
     """A person exported inline, matched on import by names, e-mail and workplace."""
 
     same = ("given_name", "family_name", "email", "organisation")
-    shape = shape_of(SOMEBODY_ROW)
+    shape = build_row_schema(SOMEBODY_ROW)
 
-    def serialize(self, file: Exporter, own: Any) -> Any:
+    def serialize(self, file: Exporter, row_id: Any) -> Any:
         """Serialise the fields that identify the person."""
-        return written_row(file, SOMEBODY_ROW, file.session.get_one(Person, own))
+        return serialize_row(file, SOMEBODY_ROW, file.session.get_one(Person, row_id))
 
-    def resolve(self, file: Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def resolve(self, file: Importer, reference: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the matching person, creating one if there is none."""
-        same = (getattr(Person, name) == given[name] for name in self.same)
-        found = file.session.scalar(select(Person.id).where(*same).order_by(Person.id).limit(1))
-        if found is not None:
-            return found
-        facts = accounts.PersonFacts(**read_row(PERSON, given))
-        made = accounts.create_person(file.session, actor=file.actor, facts=facts)
+        conditions = (getattr(Person, name) == reference[name] for name in self.same)
+        person_id = file.session.scalar(
+            select(Person.id).where(*conditions).order_by(Person.id).limit(1)
+        )
+        if person_id is not None:
+            return person_id
+        facts = accounts.PersonFacts(**deserialize_row(PERSON, reference))
+        person = accounts.create_person(file.session, actor=file.actor, facts=facts)
         file.session.flush()
-        return made.id
+        return person.id
 
 
 class _Keyed(ListedRows):
@@ -183,112 +191,114 @@ class _Keyed(ListedRows):
     expected: str  # "en nyckel"
     one: Reference
 
-    def check_in_file(self, file: ValidationContext, around: Json, given: Any) -> str | None:  # noqa: ARG002
+    def check_in_file(self, file: ValidationContext, around: Json, reference: Any) -> str | None:  # noqa: ARG002
         """Return an error if no row in the list has this key."""
-        known = given in file.positions_by_key(self.name, self.key)
-        return None if known else f"väntade {self.expected} ur $.{self.name}, fann {given}."
+        is_listed = reference in file.positions_by_key(self.name, self.key)
+        return None if is_listed else f"väntade {self.expected} ur $.{self.name}, fann {reference}."
 
     def import_all(self, file: Importer) -> None:
         """Find or create every row in the list."""
-        for given in file.document[self.name]:
-            file.cache[self][given[self.key]] = self.one.resolve(file, given, None)
+        for entry in file.document[self.name]:
+            file.cache[self][entry[self.key]] = self.one.resolve(file, entry, None)
 
-    def resolve(self, file: Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def resolve(self, file: Importer, reference: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the imported row with this key."""
-        return int(file.cache[self][given])
+        return int(file.cache[self][reference])
 
 
 class People(_Keyed):
     """Everybody whom a file names, in a list, by a key that can be read."""
 
-    name, key, expected, one = "people", "key", "en nyckel", Somebody()
+    name, key, expected, one = "people", "key", "en nyckel", InlinePerson()
     shape = KEY
 
     def item_schema(self) -> Json:
         """Return the schema of a person."""
-        return shape_of(PERSON, key=self.shape)
+        return build_row_schema(PERSON, key=self.shape)
 
-    def _keys(self, file: Exporter) -> dict[int, str]:
-        kept: dict[int, str] = file.cache[self]
-        if not kept:
+    def _map_keys_by_id(self, file: Exporter) -> dict[int, str]:
+        keys_by_id: dict[int, str] = file.cache[self]
+        if not keys_by_id:
             ids = set(file.referenced_ids(self))
             rows = file.session.scalars(select(Person).where(Person.id.in_(ids)))
             people = sorted(rows, key=_identity)
-            for one, other in pairwise(people):
-                if _identity(one) == _identity(other):
-                    raise DomainError("exchange.same_person", name=one.name)
+            for previous, other in pairwise(people):
+                if _identity(previous) == _identity(other):
+                    raise DomainError("exchange.same_person", name=previous.name)
             keys = unique_slugs(person.name for person in people)
-            kept |= {person.id: key for person, key in zip(people, keys, strict=True)}
-        return kept
+            keys_by_id |= {person.id: key for person, key in zip(people, keys, strict=True)}
+        return keys_by_id
 
-    def serialize(self, file: Exporter, own: Any) -> Any:
+    def serialize(self, file: Exporter, row_id: Any) -> Any:
         """Return the person's key."""
-        return self._keys(file)[own]
+        return self._map_keys_by_id(file)[row_id]
 
     def serialize_all(self, file: Exporter) -> list[Json]:
         """Serialise every referenced person, ordered by name."""
         return [
-            {"key": key} | written_row(file, PERSON, file.session.get_one(Person, own))
-            for own, key in self._keys(file).items()
+            {"key": key} | serialize_row(file, PERSON, file.session.get_one(Person, person_id))
+            for person_id, key in self._map_keys_by_id(file).items()
         ]
 
     def validate(self, document: Json) -> Iterator[JsonProblem]:
         """Yield problems for duplicate keys and duplicate people."""
         people = document[self.name]
-        yield from twice("$.people[{}].key", [one["key"] for one in people], "nyckeln")
-        whole = [tuple(one[name] for name in Somebody.same) for one in people]
-        yield from twice("$.people[{}]", whole, "personen")
+        yield from check_duplicates(
+            "$.people[{}].key", [person["key"] for person in people], "nyckeln"
+        )
+        identities = [tuple(person[name] for name in InlinePerson.same) for person in people]
+        yield from check_duplicates("$.people[{}]", identities, "personen")
 
 
 def _identity(person: Person) -> tuple[str, str, str, str]:
     return (person.family_name, person.given_name, person.email, person.organisation)
 
 
-class OneCase(Reference):
+class InlineCase(Reference):
     """A case exported inline; on import it is opened under the same number."""
 
-    shape = shape_of(CASE)
+    shape = build_row_schema(CASE)
 
-    def serialize(self, file: Exporter, own: Any) -> Any:
+    def serialize(self, file: Exporter, row_id: Any) -> Any:
         """Return the case."""
-        return written_row(file, CASE, file.session.get_one(Case, own))
+        return serialize_row(file, CASE, file.session.get_one(Case, row_id))
 
-    def resolve(self, file: Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def resolve(self, file: Importer, reference: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the case with its number here, or of a new one."""
-        found = queries.find_case(file.session, given["number"])
-        if found is None:
-            facts = read_row(CASE, given)
-            found = services.adopt_case(file.session, actor=file.actor, **facts)
+        case = queries.find_case(file.session, reference["number"])
+        if case is None:
+            facts = deserialize_row(CASE, reference)
+            case = services.adopt_case(file.session, actor=file.actor, **facts)
             file.session.flush()
-        return found.id
+        return case.id
 
 
 class Cases(_Keyed):
     """The cases that a file names, in a list, by their numbers."""
 
-    name, key, expected, one = "cases", "number", "ett nummer", OneCase()
+    name, key, expected, one = "cases", "number", "ett nummer", InlineCase()
     least = 1
     shape = WORDS
 
     def item_schema(self) -> Json:
         """Return the schema of a case."""
-        return OneCase.shape
+        return InlineCase.shape
 
-    def serialize(self, file: Exporter, own: Any) -> Any:
+    def serialize(self, file: Exporter, row_id: Any) -> Any:
         """Return the case's number."""
-        return file.session.get_one(Case, own).number
+        return file.session.get_one(Case, row_id).number
 
     def serialize_all(self, file: Exporter) -> list[Json]:
         """Return every case, by number."""
-        cases = [file.session.get_one(Case, own) for own in set(file.referenced_ids(self))]
+        cases = [file.session.get_one(Case, case_id) for case_id in set(file.referenced_ids(self))]
         return [
-            written_row(file, CASE, case) for case in sorted(cases, key=lambda case: case.number)
+            serialize_row(file, CASE, case) for case in sorted(cases, key=lambda case: case.number)
         ]
 
     def validate(self, document: Json) -> Iterator[JsonProblem]:
         """Yield problems for duplicate case numbers."""
         numbers = [case["number"] for case in document[self.name]]
-        yield from twice("$.cases[{}].number", numbers, "diarienumret")
+        yield from check_duplicates("$.cases[{}].number", numbers, "diarienumret")
 
 
 _CONTENT: Json = {"type": "string", "contentEncoding": "base64", "minLength": 4}
@@ -311,82 +321,93 @@ class Files(ListedRows):
 
     def item_schema(self) -> Json:
         """Return the schema of a document."""
-        versions = {"type": "array", "minItems": 1, "items": shape_of(VERSION, content=_CONTENT)}
+        versions = {
+            "type": "array",
+            "minItems": 1,
+            "items": build_row_schema(VERSION, content=_CONTENT),
+        }
         fields = {"kind": WORDS, "title": TEXT, "versions": versions}
         return exchange.object_schema(fields, fields)
 
-    def serialize(self, file: Exporter, own: Any) -> Any:
+    def serialize(self, file: Exporter, row_id: Any) -> Any:
         """Return the position of the file's document and its version number."""
-        version = file.session.get_one(FileVersion, own)
-        first = (len(file.cache[self]) + 1, set[FileVersion]())
-        place, named = file.cache[self].setdefault(version.document_id, first)
-        named.add(version)
+        version = file.session.get_one(FileVersion, row_id)
+        new_entry = (len(file.cache[self]) + 1, set[FileVersion]())
+        position, referenced = file.cache[self].setdefault(version.document_id, new_entry)
+        referenced.add(version)
         if version.document.kind == _SCAN:
-            named.update(file_queries.list_versions(file.session, version.document_id))
-        return {"document": place, "version": version.number}
+            referenced.update(file_queries.list_versions(file.session, version.document_id))
+        return {"document": position, "version": version.number}
 
     def serialize_all(self, file: Exporter) -> list[Json]:
         """Serialise every referenced document with its referenced versions."""
         return [
-            _titled(versions[0]) | {"versions": [_file(file, one) for one in versions]}
-            for _, named in file.cache[self].values()
-            for versions in [sorted(named, key=lambda one: one.number)]
+            _serialize_document(versions[0])
+            | {"versions": [_serialize_version(file, version) for version in versions]}
+            for _, referenced in file.cache[self].values()
+            for versions in [sorted(referenced, key=lambda version: version.number)]
         ]
 
     def validate(self, document: Json) -> Iterator[JsonProblem]:
         """Yield problems for duplicate versions and invalid files."""
-        for place, one in enumerate(document[self.name]):
-            path = f"$.documents[{place}].versions"
-            numbers = [version["number"] for version in one["versions"]]
-            yield from twice(f"{path}[{{}}].number", numbers, "versionen")
-            for number, version in enumerate(one["versions"]):
-                yield from self.wrong(f"{path}[{number}]", version)
+        for index, entry in enumerate(document[self.name]):
+            path = f"$.documents[{index}].versions"
+            numbers = [version["number"] for version in entry["versions"]]
+            yield from check_duplicates(f"{path}[{{}}].number", numbers, "versionen")
+            for number, version in enumerate(entry["versions"]):
+                yield from self.check_version(f"{path}[{number}]", version)
 
-    def wrong(self, path: str, version: Json) -> Iterator[JsonProblem]:
+    def check_version(self, path: str, version: Json) -> Iterator[JsonProblem]:
         """Yield problems with a file's name, encoding, checksum, content or media type."""
         if version["filename"] != clean_filename(version["filename"]):
             yield JsonProblem(f"{path}.filename", f"väntade {clean_filename(version['filename'])}.")
-        content = decoded(version["content"])
+        content = decode_base64(version["content"])
         if content is None:
             yield JsonProblem(f"{path}.content", self.no_bytes)
             return
-        found = hashlib.sha256(content).hexdigest()
-        if found != version["sha256"]:
-            yield JsonProblem(f"{path}.sha256", self.other_bytes.format(found))
+        sha256 = hashlib.sha256(content).hexdigest()
+        if sha256 != version["sha256"]:
+            yield JsonProblem(f"{path}.sha256", self.other_bytes.format(sha256))
         try:
             media_type = files.validate_upload(version["filename"], content)
-        except DomainError as refusal:
-            yield JsonProblem(f"{path}.content", format_error(refusal))
+        except DomainError as error:
+            yield JsonProblem(f"{path}.content", format_error(error))
             return
         if media_type != version["media_type"]:
             yield JsonProblem(f"{path}.media_type", f"väntade {media_type}.")
 
-    def check_in_file(self, file: ValidationContext, around: Json, given: Any) -> str | None:  # noqa: ARG002
+    def check_in_file(self, file: ValidationContext, around: Json, reference: Any) -> str | None:  # noqa: ARG002
         """Return an error if the referenced document version is not in the export."""
-        known = file.memoize(self, lambda: set(_numbered(file.document[self.name])))
-        place = given["document"], given["version"]
-        return None if place in known else "väntade ett dokument och en version ur $.documents."
+        listed_versions = file.memoize(
+            self, lambda: set(_iter_version_keys(file.document[self.name]))
+        )
+        key = reference["document"], reference["version"]
+        return (
+            None
+            if key in listed_versions
+            else "väntade ett dokument och en version ur $.documents."
+        )
 
     def import_all(self, file: Importer) -> None:
         """Store every file, keeping its original date and name."""
-        for place, one in enumerate(file.document[self.name], start=1):
-            document = file.add(Document(kind=one["kind"], title=one["title"]))
-            for version in one["versions"]:
-                made = _keep(file, document, version)
-                file.cache[self][place, version["number"]] = made
+        for position, entry in enumerate(file.document[self.name], start=1):
+            document = file.add(Document(kind=entry["kind"], title=entry["title"]))
+            for version in entry["versions"]:
+                stored = _store_version(file, document, version)
+                file.cache[self][position, version["number"]] = stored
 
-    def resolve(self, file: Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
+    def resolve(self, file: Importer, reference: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the version."""
-        return int(self.row(file, given).id)
+        return int(self.row(file, reference).id)
 
-    def row(self, file: Importer, given: Json) -> FileVersion:
+    def row(self, file: Importer, reference: Json) -> FileVersion:
         """Return the imported file version that a reference points to."""
-        found: FileVersion = file.cache[self][given["document"], given["version"]]
-        return found
+        version: FileVersion = file.cache[self][reference["document"], reference["version"]]
+        return version
 
-    def sha256(self, file: Importer, given: Json, _parent: object) -> str:
+    def sha256(self, file: Importer, exported_row: Json, _parent: object) -> str:
         """Return the SHA-256 of the bytes that a row names as its file."""
-        return self.row(file, given["file"]).sha256
+        return self.row(file, exported_row["file"]).sha256
 
 
 class SingleFiles(Files):
@@ -398,64 +419,69 @@ class SingleFiles(Files):
 
     def item_schema(self) -> Json:
         """Return the schema of a file."""
-        return shape_of(SINGLE, kind=WORDS, title=TEXT, content=_CONTENT)
+        return build_row_schema(SINGLE, kind=WORDS, title=TEXT, content=_CONTENT)
 
-    def serialize(self, file: Exporter, own: Any) -> Any:
+    def serialize(self, file: Exporter, row_id: Any) -> Any:
         """Return the file's position in the list."""
-        return file.cache[self].setdefault(own, len(file.cache[self]) + 1)
+        return file.cache[self].setdefault(row_id, len(file.cache[self]) + 1)
 
     def serialize_all(self, file: Exporter) -> list[Json]:
         """Serialise every referenced file."""
-        found = [file.session.get_one(FileVersion, own) for own in file.cache[self]]
-        return [_titled(one) | _file(file, one, SINGLE) for one in found]
+        versions = [
+            file.session.get_one(FileVersion, version_id) for version_id in file.cache[self]
+        ]
+        return [
+            _serialize_document(version) | _serialize_version(file, version, SINGLE)
+            for version in versions
+        ]
 
     def validate(self, document: Json) -> Iterator[JsonProblem]:
         """Yield problems for invalid files."""
-        for place, one in enumerate(document[self.name]):
-            yield from self.wrong(f"$.documents[{place}]", one)
+        for index, entry in enumerate(document[self.name]):
+            yield from self.check_version(f"$.documents[{index}]", entry)
 
-    def check_in_file(self, file: ValidationContext, around: Json, given: Any) -> str | None:  # noqa: ARG002
+    def check_in_file(self, file: ValidationContext, around: Json, reference: Any) -> str | None:  # noqa: ARG002
         """Return an error if the position is past the end of the list."""
-        most = len(file.document[self.name])
-        words = f"väntade en plats bland $.documents, högst {most}, fann {given}."
-        return None if given <= most else words
+        count = len(file.document[self.name])
+        message = f"väntade en plats bland $.documents, högst {count}, fann {reference}."
+        return None if reference <= count else message
 
     def import_all(self, file: Importer) -> None:
         """Store every file as a document of its own."""
-        for place, one in enumerate(file.document[self.name], start=1):
-            document = file.add(Document(kind=one["kind"], title=one["title"]))
-            file.cache[self][place] = _keep(file, document, one)
+        for position, entry in enumerate(file.document[self.name], start=1):
+            document = file.add(Document(kind=entry["kind"], title=entry["title"]))
+            file.cache[self][position] = _store_version(file, document, entry)
 
-    def row(self, file: Importer, given: Any) -> FileVersion:
+    def row(self, file: Importer, reference: Any) -> FileVersion:
         """Return the imported file version at a position in the list."""
-        found: FileVersion = file.cache[self][given]
-        return found
+        version: FileVersion = file.cache[self][reference]
+        return version
 
 
-def _numbered(given: list[Json]) -> Iterator[tuple[int, int]]:
-    for place, one in enumerate(given, start=1):
-        yield from ((place, version["number"]) for version in one["versions"])
+def _iter_version_keys(documents: list[Json]) -> Iterator[tuple[int, int]]:
+    for position, document in enumerate(documents, start=1):
+        yield from ((position, version["number"]) for version in document["versions"])
 
 
-def _titled(version: FileVersion) -> Json:
+def _serialize_document(version: FileVersion) -> Json:
     return {"kind": version.document.kind, "title": version.document.title}
 
 
-def _file(file: Exporter, version: FileVersion, part: FilePart = VERSION) -> Json:
+def _serialize_version(file: Exporter, version: FileVersion, part: FilePart = VERSION) -> Json:
     content = base64.b64encode(files.read_content(version)).decode("ascii")
-    return written_row(file, part, version) | {"content": content}
+    return serialize_row(file, part, version) | {"content": content}
 
 
-def _keep(file: Importer, document: Document, given: Json) -> FileVersion:
-    content = decoded(given["content"]) or b""
-    facts = {"number": 1, "edited_by_hand": False} | read_row(VERSION, given)
-    facts |= {"sha256": hashlib.sha256(content).hexdigest(), "size": len(content)}
-    made: FileVersion = file.add(FileVersion(document_id=document.id, **facts))
+def _store_version(file: Importer, document: Document, exported: Json) -> FileVersion:
+    content = decode_base64(exported["content"]) or b""
+    columns = {"number": 1, "edited_by_hand": False} | deserialize_row(VERSION, exported)
+    columns |= {"sha256": hashlib.sha256(content).hexdigest(), "size": len(content)}
+    version: FileVersion = file.add(FileVersion(document_id=document.id, **columns))
     get_storage().put(content)  # after the row, as in ``files.store``
-    return made
+    return version
 
 
-def decoded(text: str) -> bytes | None:
+def decode_base64(text: str) -> bytes | None:
     """Decode canonical base64; return None for anything else."""
     try:
         content = base64.b64decode(text, validate=True)
@@ -471,11 +497,11 @@ SENTENCES = {
     ),
 }
 
-BODY = Named(Body, "organet", "det")
-MEMBER = Named(MemberOrganisation, "medlemmen", "den")
+BODY = NamedReference(Body, "organet", "det")
+MEMBER = NamedReference(MemberOrganisation, "medlemmen", "den")
 PEOPLE = People()
 CASES = Cases()
 FILES = Files()
-SOMEBODY = Somebody()
-ONE_CASE = OneCase()
+SOMEBODY = InlinePerson()
+ONE_CASE = InlineCase()
 SINGLE_FILES = SingleFiles()

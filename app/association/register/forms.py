@@ -26,7 +26,7 @@ _LATE = "late"
 _NOBODY = {"": "Ingen ännu"}
 
 
-def _number(text: Any) -> int | None:
+def _parse_optional_int(text: Any) -> int | None:
     """Read a choice that is a number, or nothing."""
     return int(text) if str(text).isdigit() and len(str(text)) < 10 else None  # noqa: PLR2004 -- an id or a year
 
@@ -35,7 +35,7 @@ class FilterForm(Form):
     """What the list of cases is narrowed to; sent by GET, so it never fails."""
 
     text = SearchField("Sök i diariet", filters=[cleaning.clean_query])
-    year = SelectField("År", coerce=_number, validate_choice=False)
+    year = SelectField("År", coerce=_parse_optional_int, validate_choice=False)
     state = SelectField(
         "Status",
         choices={
@@ -72,16 +72,16 @@ class CaseForm(EditForm):
     counterpart = TextField(
         "Avsändare eller mottagare", description="Den som ärendet rör, om någon."
     )
-    responsible_id = SelectField("Ansvarig", coerce=_number)
+    responsible_id = SelectField("Ansvarig", coerce=_parse_optional_int)
 
     @classmethod
-    def for_case(cls, found: Case | None, people: Mapping[int, str]) -> Self:
+    def for_case(cls, case: Case | None, people: Mapping[int, str]) -> Self:
         """Return the form, filled from the case when there is one; ``people`` are {id: name}."""
-        form = cls(obj=found)
-        if found is not None and found.responsible is not None:
-            people = {**people, found.responsible.id: found.responsible.name}
+        form = cls(obj=case)
+        if case is not None and case.responsible is not None:
+            people = {**people, case.responsible.id: case.responsible.name}
         form.responsible_id.choices = _NOBODY | {
-            str(number): name for number, name in people.items()
+            str(person_id): name for person_id, name in people.items()
         }
         return form
 

@@ -17,7 +17,7 @@ _O3 = (
     "(confidentiality_provision = '') = (confidentiality_authority = '') AND "
     "(confidentiality_provision = '') = (confidentiality_marked_on IS NULL)"
 )
-_STANDS = text("struck_at IS NULL")
+_NOT_VOIDED = text("struck_at IS NULL")
 
 
 class Case(Base):
@@ -32,8 +32,8 @@ class Case(Base):
             "uq_case_file_standing",
             "number",
             unique=True,
-            sqlite_where=_STANDS,
-            postgresql_where=_STANDS,
+            sqlite_where=_NOT_VOIDED,
+            postgresql_where=_NOT_VOIDED,
         ),
     )
 

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session, joinedload
 from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
 from app.association.register import domain
-from app.association.register.domain import CaseState, RecordDirection, days_late
+from app.association.register.domain import CaseState, RecordDirection, count_days_late
 from app.association.register.models import Case, Record, RecordFile
 from app.documents.files.domain import ERASED_SHA256, format_size
 from app.documents.files.models import FileVersion
@@ -23,7 +23,7 @@ from app.kernel.database.db import Base, Statement
 from app.kernel.text import search_terms
 
 PAGE = 50
-_CASE_STANDS, _RECORD_STANDS = Case.struck_at.is_(None), Record.struck_at.is_(None)
+_CASE_NOT_VOIDED, _RECORD_NOT_VOIDED = Case.struck_at.is_(None), Record.struck_at.is_(None)
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,7 +36,7 @@ class CaseFilter:
     late: bool = False
 
 
-class Latest(NamedTuple):
+class LatestRecord(NamedTuple):
     """The newest record of a case."""
 
     case_id: int
@@ -57,7 +57,7 @@ class CaseRow(NamedTuple):
     provision: str
     records: int
     late: int  # records that were registered too late (rule O1)
-    latest: Latest | None
+    latest: LatestRecord | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,88 +102,96 @@ class RecordRow:
     @property
     def days_late(self) -> int:
         """Return how many working days too late the record was registered (rule O1)."""
-        return 0 if self.moved_in else _days_late(self.direction, self.dated, self.registered_at)
+        return (
+            0 if self.moved_in else _count_days_late(self.direction, self.dated, self.registered_at)
+        )
 
 
-def _days_late(direction: RecordDirection, dated: date, registered_at: datetime) -> int:
+def _count_days_late(direction: RecordDirection, dated: date, registered_at: datetime) -> int:
     registered_on = clock.local_date(registered_at)
-    return days_late(direction, dated=dated, registered_on=registered_on)
+    return count_days_late(direction, dated=dated, registered_on=registered_on)
 
 
-def case(session: Session, case_id: int) -> Case:
+def get_case(session: Session, case_id: int) -> Case:
     """Return one case with the person responsible; raises NotFound."""
-    found = session.get(Case, case_id, options=[joinedload(Case.responsible)])
-    if found is None or found.struck_at is not None:
+    case = session.get(Case, case_id, options=[joinedload(Case.responsible)])
+    if case is None or case.struck_at is not None:
         raise NotFound
-    return found
+    return case
 
 
 def find_case(session: Session, number: str) -> Case | None:
     """Return the case with a number, or None."""
-    return session.scalar(select(Case).where(Case.number == number, _CASE_STANDS))
+    return session.scalar(select(Case).where(Case.number == number, _CASE_NOT_VOIDED))
 
 
 def find_cases(session: Session, numbers: Collection[str]) -> Sequence[Case]:
     """Return the cases that have one of some numbers."""
-    return session.scalars(select(Case).where(Case.number.in_(numbers), _CASE_STANDS)).all()
+    return session.scalars(select(Case).where(Case.number.in_(numbers), _CASE_NOT_VOIDED)).all()
 
 
 def list_case_numbers(session: Session) -> Sequence[str]:
-    return session.scalars(select(Case.number).where(_CASE_STANDS)).all()
+    return session.scalars(select(Case.number).where(_CASE_NOT_VOIDED)).all()
 
 
-def case_by_number(session: Session, number: str) -> Case:
+def get_case_by_number(session: Session, number: str) -> Case:
     """Return the case with a number; raises NotFound."""
     return db.or_404(find_case(session, number))
 
 
-def years(session: Session) -> tuple[int, ...]:
+def list_case_years(session: Session) -> tuple[int, ...]:
     """Return the years from the newest case to the oldest."""
     return db.list_years(session, Case.opened_on)
 
 
-def cases(
-    session: Session, wanted: CaseFilter, *among: ColumnElement[bool], page: int = 1
+def list_cases(
+    session: Session, case_filter: CaseFilter, *conditions: ColumnElement[bool], page: int = 1
 ) -> list[CaseRow]:
     """List one page of cases, newest first, plus one extra row if there are more."""
-    asked = _listed(wanted.year, wanted.state, (page - 1) * PAGE, PAGE + 1).where(
-        *among, *_narrowing(session, wanted)
-    )
-    found = db.fetch_rows(session, asked).mappings().all()
-    ids = [row["id"] for row in found]
-    late = _late_in(session, ids)
-    latest = {one.case_id: one for one in db.fetch_all(session, Latest, _newest(case_ids=ids))}
+    statement = _select_cases(
+        case_filter.year, case_filter.state, (page - 1) * PAGE, PAGE + 1
+    ).where(*conditions, *_build_filter_conditions(session, case_filter))
+    rows = db.fetch_rows(session, statement).mappings().all()
+    ids = [row["id"] for row in rows]
+    late_counts = _count_late_records(session, ids)
+    latest = {
+        record.case_id: record
+        for record in db.fetch_all(session, LatestRecord, _select_latest_records(case_ids=ids))
+    }
     return [
-        CaseRow(**row, late=late.get(row["id"], 0), latest=latest.get(row["id"])) for row in found
+        CaseRow(**row, late=late_counts.get(row["id"], 0), latest=latest.get(row["id"]))
+        for row in rows
     ]
 
 
-def _newest(*, case_ids: Sequence[int]) -> Statement:
+def _select_latest_records(*, case_ids: Sequence[int]) -> Statement:
     newest = (
         select(Record.id)
-        .where(Record.case_id == Case.id, _RECORD_STANDS)
+        .where(Record.case_id == Case.id, _RECORD_NOT_VOIDED)
         .order_by(Record.dated.desc(), Record.serial.desc())
         .limit(1)
     )
-    of_each = select(newest.correlate(Case).scalar_subquery()).where(Case.id.in_(case_ids))
+    latest_ids = select(newest.correlate(Case).scalar_subquery()).where(Case.id.in_(case_ids))
     return select(Record.case_id, Record.dated, Record.direction, Record.content).where(
-        Record.id.in_(of_each)
+        Record.id.in_(latest_ids)
     )
 
 
-def counted(session: Session, *groups: ColumnElement[bool]) -> tuple[int, ...]:
+def count_cases(session: Session, *conditions: ColumnElement[bool]) -> tuple[int, ...]:
     """Count the cases that match each condition."""
-    counts = (select(func.count(Case.id)).where(one, _CASE_STANDS) for one in groups)
-    return tuple(session.execute(select(*(one.scalar_subquery() for one in counts))).one())
+    counts = (
+        select(func.count(Case.id)).where(condition, _CASE_NOT_VOIDED) for condition in conditions
+    )
+    return tuple(session.execute(select(*(count.scalar_subquery() for count in counts))).one())
 
 
-def one_of(asked: Iterable[Select[Any]]) -> ColumnElement[bool]:
+def case_in_any(id_selects: Iterable[Select[Any]]) -> ColumnElement[bool]:
     """Build the SQL condition that a case's id is in any of these subqueries."""
-    return or_(false(), *map(Case.id.in_, asked))
+    return or_(false(), *map(Case.id.in_, id_selects))
 
 
-def _listed(
-    year: int | None, state: CaseState | None, start: int, number: int
+def _select_cases(
+    year: int | None, state: CaseState | None, offset: int, limit: int
 ) -> Select[*tuple[Any, ...]]:
     statement = (
         select(
@@ -195,22 +203,24 @@ def _listed(
             Case.opened_on,
             Case.confidentiality_provision.label("provision"),
             select(func.count(Record.id))
-            .where(Record.case_id == Case.id, _RECORD_STANDS)
+            .where(Record.case_id == Case.id, _RECORD_NOT_VOIDED)
             .scalar_subquery()
             .label("records"),
         )
-        .where(_CASE_STANDS)
+        .where(_CASE_NOT_VOIDED)
         .order_by(Case.opened_on.desc(), Case.id.desc())
-        .offset(start)
-        .limit(number)
+        .offset(offset)
+        .limit(limit)
     )
     if year is not None:
         statement = statement.where(Case.opened_on.between(date(year, 1, 1), date(year, 12, 31)))
     return statement if state is None else statement.where(Case.state == state)
 
 
-def _narrowing(session: Session, wanted: CaseFilter) -> Iterator[ColumnElement[bool]]:
-    for word in search_terms.split_query(sought(session, wanted.text)):
+def _build_filter_conditions(
+    session: Session, case_filter: CaseFilter
+) -> Iterator[ColumnElement[bool]]:
+    for word in search_terms.split_query(resolve_search_text(session, case_filter.text)):
         in_record = text_search.contains_any_spelling(
             session, word, Record.content, Record.counterpart
         )
@@ -218,34 +228,43 @@ def _narrowing(session: Session, wanted: CaseFilter) -> Iterator[ColumnElement[b
             text_search.contains_any_spelling(
                 session, word, Case.number, Case.heading, Case.counterpart
             ),
-            select(Record.id).where(Record.case_id == Case.id, _RECORD_STANDS, in_record).exists(),
+            select(Record.id)
+            .where(Record.case_id == Case.id, _RECORD_NOT_VOIDED, in_record)
+            .exists(),
         )
-    if wanted.late:  # which the database cannot see by itself
-        yield Case.id.in_(_late_in(session))
+    if case_filter.late:  # which the database cannot see by itself
+        yield Case.id.in_(_count_late_records(session))
 
 
-def sought(session: Session, text: str) -> str:
+def resolve_search_text(session: Session, text: str) -> str:
     """Rewrite a case number in a search text to the form that the register stores."""
-    if not any(sign.isdigit() for sign in text):
+    if not any(char.isdigit() for char in text):
         return text
-    pattern = organisation.charter(session).case_pattern
-    written, typed = (domain.sought(one, text) for one in (pattern, Charter().case_pattern))
-    if written == typed:
-        return written
+    pattern = organisation.get_charter(session).case_pattern
+    by_own_pattern, by_default_pattern = (
+        domain.normalize_search_text(candidate, text)
+        for candidate in (pattern, Charter().case_pattern)
+    )
+    if by_own_pattern == by_default_pattern:
+        return by_own_pattern
     # A case keeps the number that it got, also when the pattern is changed.
-    return typed if session.scalar(select(Case.id).where(Case.number == typed)) else written
-
-
-def _late_in(session: Session, case_ids: Sequence[int] | None = None) -> dict[int, int]:
-    """Return {case id: number of records registered too late}, in all cases or in these."""
-    return Counter(
-        row.case_id
-        for row in db.fetch_rows(session, _registered_after(case_ids))
-        if _days_late(row.direction, row.dated, row.registered_at)
+    return (
+        by_default_pattern
+        if session.scalar(select(Case.id).where(Case.number == by_default_pattern))
+        else by_own_pattern
     )
 
 
-def _registered_after(case_ids: Sequence[int] | None) -> Statement:
+def _count_late_records(session: Session, case_ids: Sequence[int] | None = None) -> dict[int, int]:
+    """Return {case id: number of records registered too late}, in all cases or in these."""
+    return Counter(
+        row.case_id
+        for row in db.fetch_rows(session, _select_possibly_late(case_ids))
+        if _count_days_late(row.direction, row.dated, row.registered_at)
+    )
+
+
+def _select_possibly_late(case_ids: Sequence[int] | None) -> Statement:
     statement = select(
         Record.case_id, Record.direction, Record.dated, Record.registered_at
     ).where(  # the database sorts out what cannot be late; working days are counted here
@@ -256,7 +275,7 @@ def _registered_after(case_ids: Sequence[int] | None) -> Statement:
     return statement if case_ids is None else statement.where(Record.case_id.in_(case_ids))
 
 
-def records(session: Session, case_id: int) -> list[RecordRow]:
+def list_records(session: Session, case_id: int) -> list[RecordRow]:
     """Return a case's records with their files, in the order of registration; one statement."""
     rows = session.execute(
         select(
@@ -269,18 +288,18 @@ def records(session: Session, case_id: int) -> list[RecordRow]:
         )
         .outerjoin(Record.files)
         .outerjoin(RecordFile.file_version)
-        .where(Record.case_id == case_id, _RECORD_STANDS)
+        .where(Record.case_id == case_id, _RECORD_NOT_VOIDED)
         .order_by(Record.serial, RecordFile.id)
     )
     files: dict[Record, list[FileRow]] = {}
     for row in rows:
-        own = files.setdefault(row.Record, [])
+        record_files = files.setdefault(row.Record, [])
         if row.id is not None and row.Record.erased_at is None:
-            own.append(db.from_row(FileRow, row))
-    return [_record_row(row, tuple(own)) for row, own in files.items()]
+            record_files.append(db.from_row(FileRow, row))
+    return [_build_record_row(row, tuple(record_files)) for row, record_files in files.items()]
 
 
-def _record_row(row: Record, files: tuple[FileRow, ...]) -> RecordRow:
+def _build_record_row(row: Record, files: tuple[FileRow, ...]) -> RecordRow:
     mark = {
         name: getattr(row, f"confidentiality_{name}")
         for name in ("provision", "authority", "marked_on")
@@ -288,50 +307,54 @@ def _record_row(row: Record, files: tuple[FileRow, ...]) -> RecordRow:
     return db.from_row(RecordRow, row, files=files, **mark)
 
 
-def record(session: Session, *, case_id: int, serial: int) -> Record:
+def get_record(session: Session, *, case_id: int, serial: int) -> Record:
     """Return one record with its case; raises NotFound, also for another case's record."""
-    found = session.scalar(
+    record = session.scalar(
         select(Record)
-        .where(Record.case_id == case_id, Record.serial == serial, _RECORD_STANDS)
+        .where(Record.case_id == case_id, Record.serial == serial, _RECORD_NOT_VOIDED)
         .options(joinedload(Record.case))
     )
-    return db.or_404(found)
+    return db.or_404(record)
 
 
-def record_file(
+def get_record_file(
     session: Session, *, case_id: int, serial: int, file_version_id: int
 ) -> FileVersion:
     """Return a file of one record; raises NotFound for any other file."""
-    holder = record(session, case_id=case_id, serial=serial)
+    holder = get_record(session, case_id=case_id, serial=serial)
     files = () if holder.erased_at else holder.files  # another record may still hold them
-    own = (one.file_version for one in files if one.file_version_id == file_version_id)
-    return db.or_404(next(own, None))
+    matches = (link.file_version for link in files if link.file_version_id == file_version_id)
+    return db.or_404(next(matches, None))
 
 
-def standing(session: Session, *among: ColumnElement[bool]) -> Sequence[Case]:
-    return session.scalars(select(Case).where(_CASE_STANDS, *among).order_by(Case.id)).all()
+def list_unvoided_cases(session: Session, *conditions: ColumnElement[bool]) -> Sequence[Case]:
+    return session.scalars(
+        select(Case).where(_CASE_NOT_VOIDED, *conditions).order_by(Case.id)
+    ).all()
 
 
-def records_among(session: Session, ids: Collection[int]) -> Sequence[Record]:
+def list_records_by_ids(session: Session, ids: Collection[int]) -> Sequence[Record]:
     """List the records with these ids that are not voided, with their cases."""
-    asked = select(Record).where(Record.id.in_(ids), _RECORD_STANDS).order_by(Record.id)
-    return session.scalars(asked.options(joinedload(Record.case))).all()
+    statement = select(Record).where(Record.id.in_(ids), _RECORD_NOT_VOIDED).order_by(Record.id)
+    return session.scalars(statement.options(joinedload(Record.case))).all()
 
 
-def built_on(
+def find_case_in_use(
     session: Session, case_ids: Collection[int], record_ids: Collection[int]
 ) -> Case | None:
     """Return a case that holds other records than these, or that anything else points at."""
-    others = select(Record.case_id).where(_RECORD_STANDS, Record.id.not_in(record_ids))
-    used = [others, *_pointing_at(Case)]
+    others = select(Record.case_id).where(_RECORD_NOT_VOIDED, Record.id.not_in(record_ids))
+    used = [others, *_select_references(Case)]
     cited = select(Record.case_id).where(
-        Record.id.in_(record_ids), or_(*map(Record.id.in_, _pointing_at(Record)))
+        Record.id.in_(record_ids), or_(*map(Record.id.in_, _select_references(Record)))
     )
-    found = standing(session, (Case.id.in_(case_ids) & one_of(used)) | Case.id.in_(cited))
-    return next(iter(found), None)
+    cases = list_unvoided_cases(
+        session, (Case.id.in_(case_ids) & case_in_any(used)) | Case.id.in_(cited)
+    )
+    return next(iter(cases), None)
 
 
-def _pointing_at(model: type[Base]) -> Iterator[Select[Any]]:
+def _select_references(model: type[Base]) -> Iterator[Select[Any]]:
     """Yield a select of each foreign key to the model from outside the register.
 
     Every table is inspected, so that one added later is not forgotten.
@@ -343,8 +366,10 @@ def _pointing_at(model: type[Base]) -> Iterator[Select[Any]]:
                     yield select(key.parent)
 
 
-def log(session: Session, *, year: int) -> Sequence[audit_log.AuditEntry]:
+def list_log_entries(session: Session, *, year: int) -> Sequence[audit_log.AuditEntry]:
     """Return everything that was done in the register during a year, oldest first (rule O4)."""
-    own = audit_log.AuditEntry.subject_type.in_([Case.__tablename__, Record.__tablename__])
-    found = select(audit_log.AuditEntry).where(own, *audit_log.in_year(year))
-    return session.scalars(found.order_by(audit_log.AuditEntry.id)).all()
+    is_register_entry = audit_log.AuditEntry.subject_type.in_(
+        [Case.__tablename__, Record.__tablename__]
+    )
+    statement = select(audit_log.AuditEntry).where(is_register_entry, *audit_log.in_year(year))
+    return session.scalars(statement.order_by(audit_log.AuditEntry.id)).all()

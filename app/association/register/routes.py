@@ -46,37 +46,41 @@ _FILE = f"{_RECORD}/fil/<int:file_version_id>"
 @requires(domain.READ_REGISTER)
 def index() -> ViewResponse:
     """List all cases, or those that match the filter."""
-    form = FilterForm.from_query(request.args, queries.years(db.session()))
-    return _list_page(form.to_filter(), form=form)
+    form = FilterForm.from_query(request.args, queries.list_case_years(db.session()))
+    return _render_case_list(form.to_filter(), form=form)
 
 
 @pages.get("/pagar")
 @requires(domain.READ_REGISTER)
 def ongoing() -> ViewResponse:
     """List the open cases, without those of the meetings themselves."""
-    waits = {k: v for found in services.case_deadlines(db.session()) for k, v in found.items()}
-    return _list_page(CaseFilter(), "Pågående", waits, empty="Inga ärenden pågår")
+    deadlines = {
+        case_id: deadline
+        for answer in services.case_deadlines(db.session())
+        for case_id, deadline in answer.items()
+    }
+    return _render_case_list(CaseFilter(), "Pågående", deadlines, empty="Inga ärenden pågår")
 
 
 @pages.get("/avslutade")
 @requires(domain.READ_REGISTER)
 def closed() -> ViewResponse:
     """List the closed cases, without those of the meetings themselves."""
-    return _list_page(CaseFilter(), "Avslutade", empty="Inga ärenden är avslutade")
+    return _render_case_list(CaseFilter(), "Avslutade", empty="Inga ärenden är avslutade")
 
 
 @pages.get("/sammantraden")
 @requires(domain.READ_REGISTER)
 def of_meetings() -> ViewResponse:
     """List the cases that keep summonses and minutes."""
-    return _list_page(CaseFilter(), "Mötesärenden", empty="Inga sammanträden är planerade")
+    return _render_case_list(CaseFilter(), "Mötesärenden", empty="Inga sammanträden är planerade")
 
 
 @pages.get("/oregistrerat")
 @requires(domain.READ_REGISTER)
 def unregistered() -> ViewResponse:
     """List the cases in which something waits to be registered."""
-    return _list_page(
+    return _render_case_list(
         CaseFilter(), "Att diarieföra", empty="Ingen ansökan väntar på att registreras"
     )
 
@@ -85,38 +89,41 @@ _COUNTED = ("Pågående", "Att diarieföra")  # what there is to do; the other t
 
 
 @cache
-def _tabs() -> dict[str, ColumnElement[bool]]:
+def _build_tab_conditions() -> dict[str, ColumnElement[bool]]:
     """Return which cases each tab has, by its label."""
-    meetings = queries.one_of(services.meeting_cases())
+    meetings = queries.case_in_any(services.meeting_cases())
     return {
         "Pågående": (Case.state == CaseState.OPEN) & ~meetings,
         "Avslutade": (Case.state == CaseState.CLOSED) & ~meetings,
         "Mötesärenden": meetings,
-        "Att diarieföra": queries.one_of(services.unregistered_cases()),
+        "Att diarieföra": queries.case_in_any(services.unregistered_cases()),
     }
 
 
-def _list_page(
-    wanted: CaseFilter, tab: str = "", waits: dict[int, CaseDeadline] | None = None, **values: Any
+def _render_case_list(
+    case_filter: CaseFilter,
+    tab: str = "",
+    deadlines: dict[int, CaseDeadline] | None = None,
+    **context: Any,
 ) -> ViewResponse:
-    session, tabs = db.session(), _tabs()
-    among = [tabs[tab]] if tab else []
+    session, tabs = db.session(), _build_tab_conditions()
+    conditions = [tabs[tab]] if tab else []
     page = max(1, request.args.get("sida", 1, type=int))
-    found = queries.cases(session, wanted, *among, page=min(page, 10_000))
-    counts = queries.counted(session, *(tabs[one] for one in _COUNTED))
+    rows = queries.list_cases(session, case_filter, *conditions, page=min(page, 10_000))
+    counts = queries.count_cases(session, *(tabs[label] for label in _COUNTED))
     return render_template(
         "association/register/index.html",
         heading=tab or "Alla ärenden",
-        wanted=wanted,
-        cases=found[: queries.PAGE],
-        waits=waits,
+        wanted=case_filter,
+        cases=rows[: queries.PAGE],
+        waits=deadlines,
         directions=domain.DIRECTION_WORDS,
         place_counts=tuple(zip(_COUNTED, counts, strict=True)),
-        more=len(found) > queries.PAGE,
+        more=len(rows) > queries.PAGE,
         page=page,
         today=clock.today(),
         may_keep=require_actor().may(domain.KEEP_REGISTER),
-        **values,
+        **context,
     )
 
 
@@ -124,15 +131,17 @@ def _list_page(
 @requires(domain.KEEP_REGISTER)
 def new_case() -> ViewResponse:
     """Open a case."""
-    form = CaseForm.for_case(None, _responsible())
+    form = CaseForm.for_case(None, _map_office_names())
     form.prevent_double_submit = True
     if form.validate_on_submit() and (
-        made := form.run_for_result(
+        opened_case := form.run_for_result(
             services.open_case, actor=require_actor(), **form.service_kwargs_except("version")
         )
     ):
         return flash_and_redirect(
-            f"Ärendet har fått nummer {made.number}.", "registry.case", case_id=made.id
+            f"Ärendet har fått nummer {opened_case.number}.",
+            "registry.case",
+            case_id=opened_case.id,
         )
     return form.render("association/register/case_form.html", case=None)
 
@@ -142,25 +151,25 @@ def new_case() -> ViewResponse:
 def case(case_id: int) -> ViewResponse:
     """Show one case with its records."""
     session, actor = db.session(), require_actor()
-    found = queries.case(session, case_id)
-    records = queries.records(session, case_id)
-    entries = audit_log.list_entries(session, found)
+    stored_case = queries.get_case(session, case_id)
+    records = queries.list_records(session, case_id)
+    entries = audit_log.list_entries(session, stored_case)
     files = [file.id for record in records for file in record.files]
     return render_template(
         "association/register/case.html",
-        numbers=sensitive.truncated_personal_numbers(found.heading),
-        case=found,
+        numbers=sensitive.truncated_personal_numbers(stored_case.heading),
+        case=stored_case,
         panels=sorted(  # what warns comes first
-            (panel for panel in services.case_panels(session, found, actor) if panel.links),
+            (panel for panel in services.case_panels(session, stored_case, actor) if panel.links),
             key=lambda panel: panel.links[0].kind != "warning",
         ),
-        state_word=domain.STATE_WORDS[found.state],
+        state_word=domain.STATE_WORDS[stored_case.state],
         records=records,
-        signed=services.with_signatures(session, files),
+        signed=services.map_signed_copies(session, files),
         directions=domain.DIRECTION_WORDS,
         counterparts=domain.COUNTERPART_WORDS,
         entries=entries,
-        is_reworded=any(domain.changes_wording(entry.action, entry.details) for entry in entries),
+        is_reworded=any(domain.is_rewording(entry.action, entry.details) for entry in entries),
         may_keep=actor.may(domain.KEEP_REGISTER),
     )
 
@@ -169,19 +178,19 @@ def case(case_id: int) -> ViewResponse:
 @requires(domain.READ_REGISTER)
 def numbered(number: str) -> ViewResponse:
     """Redirect to the case with this number."""
-    found = queries.case_by_number(db.session(), number)
-    return redirect_to("registry.case", case_id=found.id)
+    stored_case = queries.get_case_by_number(db.session(), number)
+    return redirect_to("registry.case", case_id=stored_case.id)
 
 
 @pages.route(f"{_CASE}/andra", methods=GET_POST)
 @requires(domain.KEEP_REGISTER)
 def edit_case(case_id: int) -> ViewResponse:
     """Change a case's facts."""
-    found = queries.case(db.session(), case_id)
-    form = CaseForm.for_case(found, _responsible())
+    stored_case = queries.get_case(db.session(), case_id)
+    form = CaseForm.for_case(stored_case, _map_office_names())
     if form.run_on_submit(services.edit_case, case_id=case_id):
         return flash_and_redirect("Ärendet är sparat.", "registry.case", case_id=case_id)
-    return form.render("association/register/case_form.html", case=found)
+    return form.render("association/register/case_form.html", case=stored_case)
 
 
 @pages.post(f"{_CASE}/avsluta")
@@ -208,23 +217,25 @@ def reopen_case(case_id: int) -> ViewResponse:
 @requires(domain.KEEP_REGISTER)
 def new_record(case_id: int) -> ViewResponse:
     """Register a record with its files."""
-    found = queries.case(db.session(), case_id)
+    stored_case = queries.get_case(db.session(), case_id)
     form = RecordForm.for_today()
     uploads = form.uploads()
     if form.validate_on_submit() and (
-        made := form.run_for_result(_register, case_id, form, uploads)
+        record := form.run_for_result(_store_and_register, case_id, form, uploads)
     ):
-        told = f"Handlingen är registrerad som {found.number}-{made.serial}."
-        return flash_and_redirect(told, "registry.case", case_id=case_id)
+        message = f"Handlingen är registrerad som {stored_case.number}-{record.serial}."
+        return flash_and_redirect(message, "registry.case", case_id=case_id)
     return form.render(
-        "association/register/record_form.html", case=found, files_lost=bool(uploads)
+        "association/register/record_form.html", case=stored_case, files_lost=bool(uploads)
     )
 
 
-def _register(
+def _store_and_register(
     session: Session, case_id: int, form: RecordForm, uploads: Sequence[tuple[str, bytes]]
 ) -> Record:
-    checked = [(name, data, files.detect_incoming_type(name, data)) for name, data in uploads]
+    checked = [
+        (name, content, files.detect_incoming_type(name, content)) for name, content in uploads
+    ]
     stored = [
         files.store(
             session,
@@ -233,9 +244,9 @@ def _register(
             title=form.content.data or name,
             filename=name,
             media_type=media_type,
-            content=data,
+            content=content,
         )
-        for name, data, media_type in checked
+        for name, content, media_type in checked
     ]
     return services.register_record(
         session,
@@ -253,7 +264,7 @@ def _register(
 @requires(domain.KEEP_REGISTER)
 def correct_record(case_id: int, serial: int) -> ViewResponse:
     """Correct a record's facts."""
-    record = queries.record(db.session(), case_id=case_id, serial=serial)
+    record = queries.get_record(db.session(), case_id=case_id, serial=serial)
     if record.erased_at is not None:
         raise NotFound
     form = CorrectRecordForm.for_record(record)
@@ -273,31 +284,31 @@ def correct_record(case_id: int, serial: int) -> ViewResponse:
 @requires(domain.KEEP_REGISTER)
 def mark_case(case_id: int) -> ViewResponse:
     """Mark a case as possibly confidential, or take the mark off."""
-    return _mark_page(queries.case(db.session(), case_id), None)
+    return _handle_mark_form(queries.get_case(db.session(), case_id), None)
 
 
 @pages.route(f"{_RECORD}/sekretess", methods=GET_POST)
 @requires(domain.KEEP_REGISTER)
 def mark_record(case_id: int, serial: int) -> ViewResponse:
     """Mark a record as possibly confidential, or take the mark off."""
-    found = queries.record(db.session(), case_id=case_id, serial=serial)
-    return _mark_page(found.case, found)
+    record = queries.get_record(db.session(), case_id=case_id, serial=serial)
+    return _handle_mark_form(record.case, record)
 
 
-def _mark_page(case: Case, record: Record | None) -> ViewResponse:
+def _handle_mark_form(case: Case, record: Record | None) -> ViewResponse:
     form = MarkForm.for_marked(record or case, organisation.get_association(db.session()).name)
-    which: dict[str, Any] = {"case_id": case.id, "serial": record and record.serial}
+    target: dict[str, Any] = {"case_id": case.id, "serial": record and record.serial}
     if request.form.get("do") == "unmark":
         with db.transaction() as session:
-            services.unmark_case(session, actor=require_actor(), **which)
-        told = "Sekretessmarkeringen är borttagen. Den finns kvar i händelserna."
-        return flash_and_redirect(told, "registry.case", case_id=case.id)
+            services.unmark_case(session, actor=require_actor(), **target)
+        message = "Sekretessmarkeringen är borttagen. Den finns kvar i händelserna."
+        return flash_and_redirect(message, "registry.case", case_id=case.id)
     if form.validate_on_submit() and form.run_service(
         services.mark_case,
         actor=require_actor(),
         mark=form.to_dataclass(domain.Confidentiality),
         unpublish=form.unpublish.data,
-        **which,
+        **target,
     ):
         return flash_and_redirect(
             "Sekretessmarkeringen är sparad.", "registry.case", case_id=case.id
@@ -313,10 +324,10 @@ def _mark_page(case: Case, record: Record | None) -> ViewResponse:
 @requires(domain.READ_REGISTER)
 def file(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
     """Download a file of a record."""
-    found = queries.record_file(
+    version = queries.get_record_file(
         db.session(), case_id=case_id, serial=serial, file_version_id=file_version_id
     )
-    return download_stored(found)
+    return download_stored(version)
 
 
 @pages.get(f"{_FILE}/med-underskrifter")
@@ -324,8 +335,10 @@ def file(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
 def signed_file(case_id: int, serial: int, file_version_id: int) -> ViewResponse:
     """Download the copy of a signed file that includes the signatures."""
     session = db.session()
-    queries.record_file(session, case_id=case_id, serial=serial, file_version_id=file_version_id)
-    copies = services.with_signatures(session, [file_version_id])
+    queries.get_record_file(
+        session, case_id=case_id, serial=serial, file_version_id=file_version_id
+    )
+    copies = services.map_signed_copies(session, [file_version_id])
     return download_stored(db.or_404(copies.get(file_version_id)))
 
 
@@ -333,14 +346,14 @@ def signed_file(case_id: int, serial: int, file_version_id: int) -> ViewResponse
 @requires(domain.READ_REGISTER)
 def log(year: int) -> ViewResponse:
     """Download the register's log for a year as CSV (rule O4)."""
-    content = domain.log_as_csv(
+    content = domain.format_log_csv(
         (row.at.astimezone(clock.STOCKHOLM), row.actor_name, row.action, row.sentence, row.details)
-        for row in queries.log(db.session(), year=year)
+        for row in queries.list_log_entries(db.session(), year=year)
     )
     return download(content, filename=f"diariets-logg-{year}.csv", media_type="text/csv")
 
 
-def _responsible() -> dict[int, str]:
+def _map_office_names() -> dict[int, str]:
     """Map person id to name for today's office, who may be responsible for a case."""
-    seats = organisation.office_at(db.session(), clock.today())
+    seats = organisation.list_office_seats(db.session(), clock.today())
     return {seat.person_id: seat.name for seat in seats}

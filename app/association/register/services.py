@@ -96,7 +96,7 @@ unpublish_minutes: Hook[[Session, Actor, Case], None] = Hook()
 """Takes those minutes off the web, since the case has been marked (rule O3)."""
 
 
-def places_of(
+def map_decision_urls(
     session: Session, actor: Actor, cited: Collection[domain.DecisionCited]
 ) -> dict[domain.DecisionCited, str]:
     """Map decisions to a URL where the actor can read them: minutes, else the public page.
@@ -105,31 +105,33 @@ def places_of(
     """
     if not cited:
         return {}
-    own = [one for one in cited if one.record_id]  # what was decided before Klubba is not published
-    published = decisions_published(session, own) if own else []
+    with_record = [
+        decision for decision in cited if decision.record_id
+    ]  # what was decided before Klubba is not published
+    published = decisions_published(session, with_record) if with_record else []
     answers = [*published, *decisions_read(session, actor, cited)]
-    return {one: place for answer in answers for one, place in answer.items()}
+    return {decision: url for answer in answers for decision, url in answer.items()}
 
 
-def with_signatures(session: Session, files: Sequence[int]) -> dict[int, FileVersion]:
+def map_signed_copies(session: Session, file_ids: Sequence[int]) -> dict[int, FileVersion]:
     """Map the ids of registered files to their copies that include the signatures."""
-    answers = signed_copies(session, files) if files else ()
-    return {file: copy for answer in answers for file, copy in answer.items()}
+    answers = signed_copies(session, file_ids) if file_ids else ()
+    return {file_id: copy for answer in answers for file_id, copy in answer.items()}
 
 
-def beside(session: Session, case_id: int | None, actor: Actor) -> domain.Beside:
+def load_sidebar(session: Session, case_id: int | None, actor: Actor) -> domain.MatterSidebar:
     """Collect the panels and recusal hints that other packages show beside a case."""
     if case_id is None:
-        return domain.Beside()
+        return domain.MatterSidebar()
     panels = matter_panels(session, case_id, actor)
-    return domain.Beside(
+    return domain.MatterSidebar(
         panels=tuple(panel for panel in panels if panel.links),
         hints=tuple(hint for answer in recusal_hints(session, case_id) for hint in answer),
     )
 
 
-_note = audit_log.Recorder("registry")
-_step = audit_log.Transitioner(domain.CASE_MACHINE)
+_record_audit = audit_log.Recorder("registry")
+_transition = audit_log.Transitioner(domain.CASE_MACHINE)
 _LABELS = {
     "heading": "Ärendemening",
     "counterpart": "Avsändare eller mottagare",
@@ -154,14 +156,14 @@ def open_case(
     """
     _check_heading(heading)
     day = opened_on or clock.today()
-    made = Case(
-        number=_next_number(session, day.year),
+    case = Case(
+        number=_allocate_case_number(session, day.year),
         heading=heading.strip(),
         counterpart=counterpart.strip(),
         opened_on=day,
         responsible_id=accounts.person(session, responsible_id).id if responsible_id else None,
     )
-    return _add_case(session, actor, made)
+    return _add_case(session, actor, case)
 
 
 def adopt_case(
@@ -181,12 +183,12 @@ def adopt_case(
     _check_heading(heading)
     if queries.find_case(session, number) is not None:
         raise DomainError("registry.number_taken", field="number", number=number)
-    pattern = organisation.charter(session).case_pattern
-    if read := domain.read_case_number(pattern, number):
-        year, serial = read
-        counters.continue_from(session, domain.series(year), serial)
-    made = Case(number=number, heading=heading, counterpart=counterpart, opened_on=opened_on)
-    return _add_case(session, actor, made)
+    pattern = organisation.get_charter(session).case_pattern
+    if parsed := domain.parse_case_number(pattern, number):
+        year, serial = parsed
+        counters.continue_from(session, domain.build_counter_name(year), serial)
+    case = Case(number=number, heading=heading, counterpart=counterpart, opened_on=opened_on)
+    return _add_case(session, actor, case)
 
 
 def check_earlier_case(case: domain.EarlierCase) -> None:
@@ -204,16 +206,20 @@ def adopt_cases(
     Raises:
         DomainError: when a number is taken (field ``number``), or as :func:`check_earlier_case`.
     """
-    for earlier in cases:
-        check_earlier_case(earlier)
-    for taken in queries.find_cases(session, [earlier.number for earlier in cases]):
-        raise DomainError("registry.number_taken", field="number", number=taken.number)
+    for earlier_case in cases:
+        check_earlier_case(earlier_case)
+    for existing in queries.find_cases(session, [earlier_case.number for earlier_case in cases]):
+        raise DomainError("registry.number_taken", field="number", number=existing.number)
     with audit_log.batch(session):
-        adopted = [_add_earlier_case(session, actor, earlier) for earlier in cases]
-    issued = zip(adopted, (len(earlier.records) for earlier in cases), strict=True)
-    counters.start_series(session, {_record_series(case): last for case, last in issued if last})
-    for year, serial in dict(sorted(_serials(session, adopted))).items():  # the highest of each
-        counters.continue_from(session, domain.series(year), serial)
+        adopted = [_add_earlier_case(session, actor, earlier_case) for earlier_case in cases]
+    record_counts = zip(adopted, (len(earlier_case.records) for earlier_case in cases), strict=True)
+    counters.start_series(
+        session, {_build_record_counter_name(case): last for case, last in record_counts if last}
+    )
+    for year, serial in dict(
+        sorted(_parse_serials(session, adopted))
+    ).items():  # the highest of each
+        counters.continue_from(session, domain.build_counter_name(year), serial)
     return adopted
 
 
@@ -227,22 +233,24 @@ def _add_earlier_case(session: Session, actor: Actor | None, earlier: domain.Ear
     )
     _add_case(session, actor, case)
     closed = f", där det avslutades {earlier.closed_on}" if earlier.closed_on else ""
-    _note(session, actor, case, "move_in", f"importerade ärendet från det tidigare diariet{closed}")
+    _record_audit(
+        session, actor, case, "move_in", f"importerade ärendet från det tidigare diariet{closed}"
+    )
     if earlier.is_closed or closed:
-        _step(session, actor, case, domain.CaseEvent.CLOSE, "avslutade ärendet")
+        _transition(session, actor, case, domain.CaseEvent.CLOSE, "avslutade ärendet")
     for serial, facts in enumerate(earlier.records, start=1):
-        _register(session, actor, case, facts, (), moved_in=True, serial=serial)
+        _add_record(session, actor, case, facts, (), moved_in=True, serial=serial)
     return case
 
 
-def _record_series(case: Case) -> str:
+def _build_record_counter_name(case: Case) -> str:
     return f"record:{case.id}"
 
 
 def _add_case(session: Session, actor: Actor | None, case: Case) -> Case:
     session.add(case)
     facts = {"heading": case.heading, "counterpart": case.counterpart}
-    _note(session, actor, case, "open_case", f"öppnade ärendet {case.number}", **facts)
+    _record_audit(session, actor, case, "open_case", f"öppnade ärendet {case.number}", **facts)
     return case
 
 
@@ -251,26 +259,31 @@ def _check_heading(heading: str) -> None:
         raise DomainError("registry.heading_missing", field="heading")
 
 
-def _next_number(session: Session, year: int) -> str:
+def _allocate_case_number(session: Session, year: int) -> str:
     """Take numbers from the year's locked counter until one is free (rule O9)."""
-    pattern = organisation.charter(session).case_pattern
+    pattern = organisation.get_charter(session).case_pattern
     while True:
-        serial = counters.allocate(session, domain.series(year))
-        number = domain.case_number(pattern, year=year, serial=serial)
+        serial = counters.allocate(session, domain.build_counter_name(year))
+        number = domain.format_case_number(pattern, year=year, serial=serial)
         # A number may have come in from another register, or by an earlier pattern.
         if queries.find_case(session, number) is None:
             return number
 
 
-def case_series(session: Session, year: int) -> list[NumberSeries]:
+def list_case_series(session: Session, year: int) -> list[NumberSeries]:
     """Return the series that the year's cases are numbered in (rule O9)."""
-    pattern = organisation.charter(session).case_pattern
+    pattern = organisation.get_charter(session).case_pattern
 
-    def written(serial: int) -> str:
-        return domain.case_number(pattern, year=year, serial=serial)
+    def format_number(serial: int) -> str:
+        return domain.format_case_number(pattern, year=year, serial=serial)
 
     return [
-        NumberSeries(domain.series(year), Numbered.CASES, "Nästa löpnummer för ärenden", written)
+        NumberSeries(
+            domain.build_counter_name(year),
+            Numbered.CASES,
+            "Nästa löpnummer för ärenden",
+            format_number,
+        )
     ]
 
 
@@ -291,21 +304,23 @@ def edit_case(
         DomainError: when the heading is empty (field ``heading``).
     """
     _check_heading(heading)
-    found = queries.case(session, case_id)
+    case = queries.get_case(session, case_id)
     responsible = accounts.person(session, responsible_id).name if responsible_id else ""
-    mine = dict(zip(_LABELS, (heading.strip(), counterpart.strip(), responsible), strict=True))
-    stored = found.responsible.name if found.responsible else ""
-    theirs = dict(zip(_LABELS, (found.heading, found.counterpart, stored), strict=True))
-    changed = domain.differences(theirs, mine)
-    values = {**mine, "responsible_id": responsible_id}
+    new_values = dict(
+        zip(_LABELS, (heading.strip(), counterpart.strip(), responsible), strict=True)
+    )
+    old_responsible = case.responsible.name if case.responsible else ""
+    old_values = dict(zip(_LABELS, (case.heading, case.counterpart, old_responsible), strict=True))
+    changed = domain.diff_fields(old_values, new_values)
+    values = {**new_values, "responsible_id": responsible_id}
     labels = {name: _LABELS[name] for name in ("heading", "counterpart")}
-    if not editing.save(session, found, values, version=version, labels=labels):
-        return found
+    if not editing.save(session, case, values, version=version, labels=labels):
+        return case
     sentence = f"ändrade ärendet: {', '.join(_LABELS[name].lower() for name in changed)}"
     replaced = [(_LABELS[name], before) for name, (before, _) in changed.items()]
-    _note(session, actor, found, "edit_case", sentence, changes=changed, replaced=replaced)
-    session.expire(found, ["responsible"])
-    return found
+    _record_audit(session, actor, case, "edit_case", sentence, changes=changed, replaced=replaced)
+    session.expire(case, ["responsible"])
+    return case
 
 
 def close_case(session: Session, *, actor: Actor | None, case_id: int) -> None:
@@ -314,8 +329,12 @@ def close_case(session: Session, *, actor: Actor | None, case_id: int) -> None:
     Raises:
         DomainError: when it is closed already.
     """
-    _step(
-        session, actor, queries.case(session, case_id), domain.CaseEvent.CLOSE, "avslutade ärendet"
+    _transition(
+        session,
+        actor,
+        queries.get_case(session, case_id),
+        domain.CaseEvent.CLOSE,
+        "avslutade ärendet",
     )
 
 
@@ -325,10 +344,10 @@ def reopen_case(session: Session, *, actor: Actor | None, case_id: int) -> None:
     Raises:
         DomainError: when it is open already.
     """
-    _step(
+    _transition(
         session,
         actor,
-        queries.case(session, case_id),
+        queries.get_case(session, case_id),
         domain.CaseEvent.REOPEN,
         "öppnade ärendet igen",
     )
@@ -359,8 +378,13 @@ def register_record(
     today = clock.today()
     facts = domain.RecordFacts(direction, dated or today, counterpart.strip(), content.strip())
     domain.check_record(facts, today=today)
-    record = _register(
-        session, actor, queries.case(session, case_id), facts, file_version_ids, moved_in=moved_in
+    record = _add_record(
+        session,
+        actor,
+        queries.get_case(session, case_id),
+        facts,
+        file_version_ids,
+        moved_in=moved_in,
     )
     record.is_public = is_public
     return record
@@ -383,7 +407,7 @@ def register_document(
     is_public: bool = False,
 ) -> FileVersion:
     """Render and store a document, and register it as ``content`` in a case."""
-    made = files.render_and_store(
+    version = files.render_and_store(
         session, kind, context, properties, actor=actor, filename=filename, after=after
     )
     register_record(
@@ -394,39 +418,43 @@ def register_document(
         direction=direction,
         dated=dated,
         counterpart=counterpart,
-        file_version_ids=[made.id],
+        file_version_ids=[version.id],
         is_public=is_public,
     )
-    return made
+    return version
 
 
-def _register(
+def _add_record(
     session: Session,
     actor: Actor | None,
     case: Case,
     facts: domain.RecordFacts,
-    files: Sequence[int],
+    file_ids: Sequence[int],
     *,
     moved_in: bool = False,
     serial: int | None = None,
 ) -> Record:
-    made = Record(
+    record = Record(
         case=case,
-        serial=serial or counters.allocate(session, _record_series(case)),
+        serial=serial or counters.allocate(session, _build_record_counter_name(case)),
         registered_at=clock.now(),
         registered_by=actor.name if actor else audit_log.SYSTEM_NAME,
         moved_in=moved_in,
-        files=[RecordFile(file_version_id=file_id) for file_id in dict.fromkeys(files)],
+        files=[RecordFile(file_version_id=file_id) for file_id in dict.fromkeys(file_ids)],
         direction=facts.direction,
         dated=facts.dated,
         counterpart=facts.counterpart,
         content=facts.content,
     )
-    session.add(made)
-    sentence = f"registrerade handlingen {case.number}-{made.serial}"
-    details = {"serial": made.serial, "direction": made.direction, "dated": made.dated.isoformat()}
-    _note(session, actor, case, "register_record", sentence, **details)
-    return made
+    session.add(record)
+    sentence = f"registrerade handlingen {case.number}-{record.serial}"
+    details = {
+        "serial": record.serial,
+        "direction": record.direction,
+        "dated": record.dated.isoformat(),
+    }
+    _record_audit(session, actor, case, "register_record", sentence, **details)
+    return record
 
 
 def correct_record(
@@ -437,14 +465,14 @@ def correct_record(
     Raises:
         DomainError: as :func:`register_record`; ``registry.record_erased``.
     """
-    record = queries.record(session, case_id=case_id, serial=serial)
+    record = queries.get_record(session, case_id=case_id, serial=serial)
     session.refresh(record, with_for_update={"of": Record})
     if record.erased_at is not None:
         raise DomainError("registry.record_erased")
     domain.check_record(facts, today=clock.today())
     values = asdict(facts)
     before = {name: str(getattr(record, name)) for name in values}
-    changes = domain.differences(before, {name: str(value) for name, value in values.items()})
+    changes = domain.diff_fields(before, {name: str(value) for name, value in values.items()})
     if not changes:
         return
     for name, value in values.items():
@@ -455,15 +483,17 @@ def correct_record(
     fields = ", ".join(domain.RECORD_FIELD_WORDS[name] for name in changes)
     logged = {name: changes[name] for name in ("direction", "dated") if name in changes}
     sentence = f"rättade handlingen {record.number}: {fields}"
-    _note(session, actor, record.case, "correct_record", sentence, serial=serial, changes=logged)
+    _record_audit(
+        session, actor, record.case, "correct_record", sentence, serial=serial, changes=logged
+    )
 
 
-def retitle_files(record: Record, old: str, new: str) -> None:
+def retitle_files(record: Record, old_title: str, new_title: str) -> None:
     """Retitle the uploaded files whose title was copied from the record's old content."""
     for link in record.files:
         document = link.file_version.document
-        if document.kind == "handling" and document.title == old:
-            document.title = new
+        if document.kind == "handling" and document.title == old_title:
+            document.title = new_title
 
 
 def register_decision(
@@ -484,13 +514,13 @@ def register_decision(
     content = f"Beslut {paragraph_label}, {body_name} {meeting_on}"
     facts = domain.RecordFacts(domain.RecordDirection.INTERNAL, meeting_on, body_name, content)
     files = () if file_version_id is None else (file_version_id,)
-    record = _register(session, actor, queries.case(session, case_id), facts, files)
+    record = _add_record(session, actor, queries.get_case(session, case_id), facts, files)
     record.is_public = True
     session.flush()
     return record
 
 
-def strike(
+def void_imported(
     session: Session,
     *,
     actor: Actor | None,
@@ -502,37 +532,39 @@ def strike(
     Raises:
         DomainError: when a case has other records, or anything points at what is to be struck.
     """
-    used = queries.built_on(session, case_ids, record_ids)
-    if used is not None:
-        raise DomainError("registry.built_on", number=used.number)
-    records = queries.records_among(session, record_ids)
-    cases = queries.standing(session, Case.id.in_(case_ids))
+    case_in_use = queries.find_case_in_use(session, case_ids, record_ids)
+    if case_in_use is not None:
+        raise DomainError("registry.built_on", number=case_in_use.number)
+    records = queries.list_records_by_ids(session, record_ids)
+    cases = queries.list_unvoided_cases(session, Case.id.in_(case_ids))
     with audit_log.batch(session), session.no_autoflush:
         for record in records:
             record.struck_at = clock.now()
             sentence = f"makulerade den importerade handlingen {record.number}"
-            _note(session, actor, record.case, "strike", sentence)
+            _record_audit(session, actor, record.case, "strike", sentence)
         for case in cases:
             case.struck_at, case.state = clock.now(), domain.CaseState.CLOSED
             sentence = f"makulerade det importerade ärendet {case.number}"
-            _note(session, actor, case, "strike", sentence)
-    for year in sorted({year for year, _ in _serials(session, cases)}):
-        counters.release_imported(session, domain.series(year), partial(_highest, session, year))
+            _record_audit(session, actor, case, "strike", sentence)
+    for year in sorted({year for year, _ in _parse_serials(session, cases)}):
+        counters.release_imported(
+            session, domain.build_counter_name(year), partial(_find_highest_serial, session, year)
+        )
 
 
-def _serials(session: Session, cases: Sequence[Case]) -> list[tuple[int, int]]:
-    pattern = organisation.charter(session).case_pattern
-    read = (
-        domain.read_case_number(pattern, case.number)
-        or domain.read_others_number(case.number, case.opened_on.year)
+def _parse_serials(session: Session, cases: Sequence[Case]) -> list[tuple[int, int]]:
+    pattern = organisation.get_charter(session).case_pattern
+    parsed = (
+        domain.parse_case_number(pattern, case.number)
+        or domain.parse_foreign_number(case.number, case.opened_on.year)
         for case in cases
     )
-    return [(one[0], one[1]) for one in read if one]
+    return [(number[0], number[1]) for number in parsed if number]
 
 
-def _highest(session: Session, year: int) -> int:
-    left = _serials(session, queries.standing(session))
-    return max((serial for its_year, serial in left if its_year == year), default=0)
+def _find_highest_serial(session: Session, year: int) -> int:
+    serials = _parse_serials(session, queries.list_unvoided_cases(session))
+    return max((serial for case_year, serial in serials if case_year == year), default=0)
 
 
 def mark_case(
@@ -549,13 +581,13 @@ def mark_case(
     Raises:
         DomainError: on ``provision``, ``authority`` or ``marked_on``.
     """
-    case, marked, words = _to_mark(session, case_id, serial)
+    case, marked, label = _get_mark_target(session, case_id, serial)
     domain.check_confidentiality(mark, today=clock.today())
     ground = {"provision": mark.provision.strip(), "authority": mark.authority.strip()}
     marked.confidentiality_provision, marked.confidentiality_authority = ground.values()
     marked.confidentiality_marked_on = mark.marked_on
-    sentence, day = f"satte sekretessmarkering på {words}", mark.marked_on.isoformat()
-    _note(session, actor, case, "mark_confidential", sentence, **ground, marked_on=day)
+    sentence, day = f"satte sekretessmarkering på {label}", mark.marked_on.isoformat()
+    _record_audit(session, actor, case, "mark_confidential", sentence, **ground, marked_on=day)
     if unpublish and actor:
         unpublish_minutes(session, actor, case)
 
@@ -564,18 +596,20 @@ def unmark_case(
     session: Session, *, actor: Actor | None, case_id: int, serial: int | None = None
 ) -> None:
     """Take the mark off a case, or its record with a serial; the log keeps it (rules O3, O4)."""
-    case, marked, words = _to_mark(session, case_id, serial)
+    case, marked, label = _get_mark_target(session, case_id, serial)
     if before := marked.confidentiality_provision:
         marked.confidentiality_provision = marked.confidentiality_authority = ""
         marked.confidentiality_marked_on = None
-        sentence = f"tog bort sekretessmarkeringen på {words}"
-        _note(session, actor, case, "unmark_confidential", sentence, provision=before)
+        sentence = f"tog bort sekretessmarkeringen på {label}"
+        _record_audit(session, actor, case, "unmark_confidential", sentence, provision=before)
 
 
-def _to_mark(session: Session, case_id: int, serial: int | None) -> tuple[Case, Case | Record, str]:
+def _get_mark_target(
+    session: Session, case_id: int, serial: int | None
+) -> tuple[Case, Case | Record, str]:
     """Return the case, the case or record to mark, and its label for the audit log."""
     if serial is None:
-        case = queries.case(session, case_id)
+        case = queries.get_case(session, case_id)
         return case, case, f"ärendet {case.number}"
-    record = queries.record(session, case_id=case_id, serial=serial)
+    record = queries.get_record(session, case_id=case_id, serial=serial)
     return record.case, record, f"handlingen {record.case.number}-{serial}"

@@ -19,7 +19,7 @@ _TABS = (
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     errors.register_messages(exchange.SENTENCES)
-    number_series.subscribe(services.case_series)
+    number_series.subscribe(services.list_case_series)
     app.register_blueprint(routes.pages)
     for order, (label, endpoint, covers) in enumerate(_TABS, start=60):
         menu.add_item(

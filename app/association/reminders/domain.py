@@ -7,11 +7,11 @@ from app.kernel.core.actor import is_office, permission
 from app.kernel.core.days import working_day_on_or_after
 
 SEND_REMINDERS = permission("reminders.send", is_office)
-USUAL_DAYS = (-3, 2)
+DEFAULT_DAY_OFFSETS = (-3, 2)
 """Days from the last day on which one is reminded: some before it, some after."""
 
-_REST = timedelta(days=2)  # between two reminders about the same thing
-_FORGOTTEN = timedelta(days=7)  # a reminder that could not be sent in time is left to the office
+_MIN_INTERVAL = timedelta(days=2)  # between two reminders about the same thing
+_MAX_DELAY = timedelta(days=7)  # a reminder that could not be sent in time is left to the office
 _PAUSE = timedelta(minutes=10)
 _LONGEST_WAIT = timedelta(minutes=40)
 
@@ -22,34 +22,44 @@ SENTENCES = {
 }
 
 
-def _days(numbers: Iterable[int], since: date, due_on: date, last: date | None) -> list[date]:
+def _list_reminder_days(
+    offsets: Iterable[int], since: date, due_on: date, last_sent_on: date | None
+) -> list[date]:
     """List the planned reminder days, skipping those too soon after the last e-mail."""
-    planned = sorted(due_on + timedelta(days=number) for number in numbers)
-    return [day for day in planned if day > since and (last is None or day - last > _REST)]
+    planned = sorted(due_on + timedelta(days=offset) for offset in offsets)
+    return [
+        day
+        for day in planned
+        if day > since and (last_sent_on is None or day - last_sent_on > _MIN_INTERVAL)
+    ]
 
 
-def is_time(
-    numbers: Sequence[int], *, since: date, due_on: date, last: date | None, today: date
+def is_reminder_due(
+    offsets: Sequence[int], *, since: date, due_on: date, last_sent_on: date | None, today: date
 ) -> bool:
     """Check whether to send a reminder today; each planned day counts once.
 
     ``since`` is the day of the request and ``last_sent_on`` that of the latest reminder, manual or
     automatic. After days when nothing could be sent, only the latest planned day counts.
     """
-    passed = [day for day in _days(numbers, since, due_on, last) if day <= today]
-    return bool(passed) and today - passed[-1] <= _FORGOTTEN
+    passed = [
+        day for day in _list_reminder_days(offsets, since, due_on, last_sent_on) if day <= today
+    ]
+    return bool(passed) and today - passed[-1] <= _MAX_DELAY
 
 
-def next_day(
-    numbers: Sequence[int], *, since: date, due_on: date, last: date | None, today: date
+def compute_next_reminder_day(
+    offsets: Sequence[int], *, since: date, due_on: date, last_sent_on: date | None, today: date
 ) -> date | None:
     """Return the day of the next reminder that the program sends by itself, or None."""
-    if is_time(numbers, since=since, due_on=due_on, last=last, today=today):
+    if is_reminder_due(offsets, since=since, due_on=due_on, last_sent_on=last_sent_on, today=today):
         return working_day_on_or_after(today)
-    coming = [day for day in _days(numbers, since, due_on, last) if day > today]
+    coming = [
+        day for day in _list_reminder_days(offsets, since, due_on, last_sent_on) if day > today
+    ]
     return working_day_on_or_after(coming[0]) if coming else None
 
 
-def is_time_for_news(came: Sequence[datetime], now: datetime) -> bool:
+def is_digest_due(arrival_times: Sequence[datetime], now: datetime) -> bool:
     """Check whether to e-mail the arrivals: after a quiet pause, or the longest wait."""
-    return now - max(came) >= _PAUSE or now - min(came) >= _LONGEST_WAIT
+    return now - max(arrival_times) >= _PAUSE or now - min(arrival_times) >= _LONGEST_WAIT

@@ -11,7 +11,7 @@ from app.kernel.http.forms import Form
 from app.kernel.http.web import ViewResponse, redirect_to
 from app.kernel.text.swedish import pluralize
 
-SHOWN = 50
+MAX_LISTED = 50
 pages = Blueprint("reminders", __name__, url_prefix="/paminnelser")
 
 
@@ -20,24 +20,28 @@ pages = Blueprint("reminders", __name__, url_prefix="/paminnelser")
 def index() -> ViewResponse:
     """Show the awaited items and the latest reminders."""
     session, today = db.session(), clock.today()
-    found = services.standings(session)
+    states = services.list_awaited_states(session)
     return render_template(
         "association/reminders/index.html",
-        standings=found,
-        late=[_key(one) for one in found if one.awaited.due_on < today and one.last != today],
-        key_of=_key,
-        sent=queries.sent(session, limit=SHOWN),
+        standings=states,
+        late=[
+            _format_key(state)
+            for state in states
+            if state.awaited.due_on < today and state.last != today
+        ],
+        key_of=_format_key,
+        sent=queries.list_sent_reminders(session, limit=MAX_LISTED),
         today=today,
     )
 
 
-def _key(one: services.AwaitedState) -> str:
-    return "{}:{}".format(*one.awaited.key)
+def _format_key(state: services.AwaitedState) -> str:
+    return "{}:{}".format(*state.awaited.key)
 
 
-def _asked() -> list[queries.Key]:
+def _parse_posted_keys() -> list[queries.Key]:
     """Parse the posted keys of awaited items, such as "opinion:3", separated by commas."""
-    parts = [one.partition(":") for one in request.form.get("om", "").split(",")]
+    parts = [key_text.partition(":") for key_text in request.form.get("om", "").split(",")]
     return [(table, int(row_id)) for table, _, row_id in parts if row_id.isdecimal()]
 
 
@@ -46,9 +50,12 @@ def _asked() -> list[queries.Key]:
 def send() -> ViewResponse:
     """Send reminders about the selected items now."""
     form = Form()
-    if number := form.run_for_result(services.send, actor=require_actor(), keys=_asked()):
+    if recipient_count := form.run_for_result(
+        services.send_reminders, actor=require_actor(), keys=_parse_posted_keys()
+    ):
         flash(
-            f"Påminnelsen är skickad till {pluralize(number, 'en person', 'personer')}.", "success"
+            f"Påminnelsen är skickad till {pluralize(recipient_count, 'en person', 'personer')}.",
+            "success",
         )
     form.flash_errors()
     return redirect_to("reminders.index")
@@ -58,10 +65,19 @@ def send() -> ViewResponse:
 @requires(SEND_REMINDERS)
 def stop() -> ViewResponse:
     """Stop or resume automatic reminders about the selected items."""
-    wanted = request.form.get("stoppad") == "ja"
+    should_stop = request.form.get("stoppad") == "ja"
     form = Form()
-    if form.run_service(services.stop, actor=require_actor(), keys=_asked(), wanted=wanted):
-        told = "Inga fler påminnelser skickas automatiskt." if wanted else "Påminnelserna går igen."
-        flash(told, "success")
+    if form.run_service(
+        services.set_reminders_stopped,
+        actor=require_actor(),
+        keys=_parse_posted_keys(),
+        should_stop=should_stop,
+    ):
+        message = (
+            "Inga fler påminnelser skickas automatiskt."
+            if should_stop
+            else "Påminnelserna går igen."
+        )
+        flash(message, "success")
     form.flash_errors()
     return redirect_to("reminders.index")

@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.association.reminders import domain, routes, services
-from app.association.reminders.services import arriving
+from app.association.reminders.services import arrivals
 from app.kernel.core import errors
 from app.kernel.http import menu
 from app.kernel.jobs import worker
@@ -12,8 +12,8 @@ from app.kernel.jobs import worker
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    worker.periodic_tasks.subscribe(services.send_due)
-    worker.periodic_tasks.subscribe(arriving.mail_office)
+    worker.periodic_tasks.subscribe(services.send_due_reminders)
+    worker.periodic_tasks.subscribe(arrivals.send_arrival_digest)
     menu.add_item(
         app,
         "Ansökningar",

@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from datetime import date
 
-from app.association.organisation.domain import Letterhead, letterhead
+from app.association.organisation.domain import Letterhead, build_letterhead
 from app.decisions.assignments.domain import STATE_WORDS, CommissionRow, CommissionState
 from app.documents.word import Value
 from app.kernel.text.swedish import capfirst, pluralize
@@ -19,7 +19,7 @@ def list_context(
     done = [row for row in standing if row.reported_on is not None]
     left = [row for row in standing if row.reported_on is None]
     return {
-        "forbund": letterhead(association),
+        "forbund": build_letterhead(association),
         "dokumenttyp": "Uppdragslista",
         "organ": body,
         "datum": today.isoformat(),

@@ -31,7 +31,7 @@ def commissions(session: Session, *which: ColumnElement[bool]) -> list[Commissio
 
 def _fetch(session: Session, statement: db.Statement | db.BoundStatement) -> list[CommissionRow]:
     rows = db.fetch_rows(session, statement).mappings()
-    charter = organisation.charter(session)
+    charter = organisation.get_charter(session)
     return [_row(charter, **row) for row in rows]
 
 
@@ -76,7 +76,7 @@ def _select_commissions() -> Select[*tuple[Any, ...]]:
 def _row(
     charter: Charter, *, number: int | None, day: date, body_id: int, **columns: Any
 ) -> CommissionRow:
-    pattern = charter.pattern_of(body_id, day.year)
+    pattern = charter.get_paragraph_pattern(body_id, day.year)
     paragraph = "" if number is None else label(pattern, number, day.year)
     return CommissionRow(body_id=body_id, meeting_on=day, paragraph=paragraph, **columns)
 

@@ -82,7 +82,7 @@ def word() -> ViewResponse:
     """Download the list of commissions as a Word document."""
     session, today = db.session(), clock.today()
     head = organisation.get_association(session)
-    body = organisation.board(session).name
+    body = organisation.get_board(session).name
     rendered = files.render_document(
         session, UPPDRAGSLISTA, list_context(_readable(), head, body=body, today=today)
     )
@@ -167,7 +167,7 @@ def give(day: date, place: int) -> ViewResponse:
     if not 1 <= place <= len(facts.paragraphs):
         raise NotFound
     one = facts.paragraph(request.form.get("paragraph", 0, type=int)) or facts.at(place)
-    form = CommissionForm.of(accounts.people(session))
+    form = CommissionForm.of(accounts.list_people(session))
     if form.run_on_submit(services.give, meeting=meeting, paragraph_id=one.id):
         words = "Uppdraget är inskrivet i beslutet."
         return flash_and_redirect(

@@ -90,7 +90,7 @@ def _whom(session: Session, to_words: str, person_id: int | None) -> str:
     words = " ".join(to_words.split())
     if words or person_id is None:
         return words
-    return accounts.person_entity(session, person_id).name
+    return accounts.get_person_entity(session, person_id).name
 
 
 def take_back(session: Session, *, actor: Actor, commission_id: int) -> None:

@@ -25,10 +25,13 @@ def announced_occasion(session: Session, meeting: Meeting) -> str:
 
 def list_boards(session: Session, day: date) -> list[NoticeBoard]:
     """Return the boards in force that a person posts on; the digital one shows every summons."""
-    owners = {None, *(member.id for member in organisation.members_with_board_duty(session, day))}
+    owners = {
+        None,
+        *(member.id for member in organisation.list_members_with_board_duty(session, day)),
+    }
     return [
         board
-        for board in organisation.notice_boards(session, day)
+        for board in organisation.list_notice_boards(session, day)
         if not board.digital and board.member_organisation_id in owners
     ]
 

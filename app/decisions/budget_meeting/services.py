@@ -67,7 +67,9 @@ def _withdraw(
     is_outside: bool,
 ) -> None:
     requested = notifications.get_latest_requests(session, meeting.id)
-    addresses = {board.id: board.registrar_email for board in organisation.notice_boards(session)}
+    addresses = {
+        board.id: board.registrar_email for board in organisation.list_notice_boards(session)
+    }
     for board_id, announcement in announcements.items():
         if addresses[board_id] and (not is_outside or addresses[board_id] in requested):
             notifications.queue_withdrawal(

@@ -59,7 +59,7 @@ def new() -> ViewResponse:
     """Register a decision; it is numbered, written in Word and queued for notification."""
     session = db.session()
     form = DecisionForm()
-    form.offer(accounts.people(session), services.case_choices(session))
+    form.offer(accounts.list_people(session), services.case_choices(session))
     if form.edit_rows_or_validate() and (
         made := form.run_for_result(
             services.register_decision, actor=require_actor(), **form.service_kwargs

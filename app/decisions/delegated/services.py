@@ -14,7 +14,12 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation.domain import BodyKind, in_text, letterhead, whose
+from app.association.organisation.domain import (
+    BodyKind,
+    build_letterhead,
+    format_genitive,
+    format_mid_sentence,
+)
 from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.register import queries as register
 from app.association.register import services as register_services
@@ -99,7 +104,7 @@ def register_decision(
     wanted, ground = cleaning.split_att_clauses(clauses), ground.strip()
     facts = DecisionFacts(kind, decided_on, heading, wanted, ground, urgency)
     domain.check_decision(facts, today=clock.today())
-    body = organisation_queries.board(session)
+    body = organisation_queries.get_board(session)
     made = DelegatedDecision(
         kind=kind,
         year=decided_on.year,
@@ -119,7 +124,7 @@ def register_decision(
     if earlier := queries.same_decision(session, made):
         raise DomainError("delegation.twice", label=earlier.label)
     case = (
-        register.case(session, case_id)
+        register.get_case(session, case_id)
         if case_id
         else register_services.open_case(session, actor=actor, heading=heading)
     )
@@ -146,7 +151,7 @@ def _decider(session: Session, decision: DelegatedDecision) -> _Decider:
     person, day = accounts.person(session, decision.decided_by_id), decision.decided_on
     seats = [
         seat
-        for seat in organisation_queries.every_seat_of(session, decision.decided_by_id)
+        for seat in organisation_queries.list_person_seats(session, decision.decided_by_id)
         if seat.valid_from <= day and (seat.valid_to is None or seat.valid_to >= day)
     ]
     if decision.kind is DecisionKind.URGENT:
@@ -163,14 +168,14 @@ def head(
 ) -> dict[str, Any]:
     """Build the template context common to all decisions outside meetings."""
     return {
-        "forbund": letterhead(organisation_queries.get_association(session)),
+        "forbund": build_letterhead(organisation_queries.get_association(session)),
         "organ": body.name,
         "datum": day.isoformat(),
         "dnr": case.number if case else "",
         "rubrik": heading,
         "beteckning": name,
         "beslutsdag": ui.long_date(day),
-        "anmals": f"Beslutet anmäls vid nästa sammanträde i {in_text(body.name)}.",
+        "anmals": f"Beslutet anmäls vid nästa sammanträde i {format_mid_sentence(body.name)}.",
     }
 
 
@@ -251,8 +256,8 @@ def pass_on(session: Session, actor: Actor | None, attested: AttestedMinutes) ->
     if agenda_queries.meeting(session, attested.meeting_id).body.kind is not BodyKind.COMMITTEE:
         return
     day = ui.long_date(attested.meeting_on)
-    heading = f"{whose(attested.body_name)} protokoll den {day}, {attested.paragraphs}"
-    board, source = organisation_queries.board(session), f"{_COMMITTEE}{attested.version_id}"
+    heading = f"{format_genitive(attested.body_name)} protokoll den {day}, {attested.paragraphs}"
+    board, source = organisation_queries.get_board(session), f"{_COMMITTEE}{attested.version_id}"
     _wait(session, actor, board.id, heading, attested.case_id, source)
 
 

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from datetime import date
 
-from app.association.organisation.domain import in_text
+from app.association.organisation.domain import format_mid_sentence
 from app.decisions.extracts.domain import Decided, Letter
 from app.kernel.mail.templating import format_body, render_email
 
@@ -25,7 +25,7 @@ def render_extract_email(
         "decisions/extracts/email/extract.txt",
         paragraphs=paragraphs,
         association=association,
-        body=in_text(body_name),
+        body=format_mid_sentence(body_name),
         span=span,
         held_on=held_on,
         attested_on=attested_on,

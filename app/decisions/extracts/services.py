@@ -216,7 +216,7 @@ def _letter(
         span=extract.paragraphs,
         held_on=meeting.held_on,
         attested_on=max(attestation.attested_on for attestation in version.attestations),
-        how_to_appeal=organisation.charter(session).how_to_appeal,
+        how_to_appeal=organisation.get_charter(session).how_to_appeal,
     )
 
 

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, time, timedelta
 
-from app.association.organisation.domain import in_text, whose
+from app.association.organisation.domain import format_genitive, format_mid_sentence
 from app.kernel.core import clock, days
 from app.kernel.text.swedish import format_datetime, format_day
 
@@ -146,8 +146,8 @@ def notice_title(body_name: str, meeting_on: date, *, immediate: str = "") -> st
     """
     day = format_day(meeting_on)
     if not immediate:
-        return f"{whose(body_name)} protokoll den {day} är justerat"
-    lower = whose(in_text(body_name))
+        return f"{format_genitive(body_name)} protokoll den {day} är justerat"
+    lower = format_genitive(format_mid_sentence(body_name))
     return f"{immediate} i {lower} protokoll den {day} är omedelbart justerad"
 
 

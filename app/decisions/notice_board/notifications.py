@@ -22,7 +22,7 @@ def format_notice(session: Session, minutes: AttestedMinutes) -> str:
         "decisions/notice_board/email/_notice.txt",
         minutes=minutes,
         title=domain.notice_title(minutes.body_name, minutes.meeting_on, immediate=immediate),
-        how_to_appeal=organisation.charter(session).how_to_appeal,
+        how_to_appeal=organisation.get_charter(session).how_to_appeal,
     )
 
 

@@ -5,7 +5,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import assurance_words
+from app.association.accounts.domain import describe_assurance
 from app.association.organisation import queries as organisation_queries
 from app.decisions.per_capsulam import queries
 from app.decisions.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, FormAnswer, votes_words
@@ -29,7 +29,7 @@ def decision_context(
 
     ``roles`` are the regulars' on the day of the decision, by person: a chair may be new.
     """
-    charter = organisation_queries.charter(session)
+    charter = organisation_queries.get_charter(session)
     answers = queries.answers_of(found)
     who, all_of_them = "varje ordinarie ledamot", "ordinarie ledamöter"
     if any(voter.serves for voter in found.holders):
@@ -84,5 +84,5 @@ def _answer(one: PerCapsulamAnswer, roles: Mapping[int, str]) -> dict[str, str]:
         "medlem": one.voter.member,
         "form": "Ja" if one.form is FormAnswer.YES else FORM_WORDS[one.form],
         "sak": MATTER_WORDS[one.matter] if one.matter else "–",
-        "tid": f"{format_datetime(one.answered_at)}, {assurance_words(one.assurance)}",
+        "tid": f"{format_datetime(one.answered_at)}, {describe_assurance(one.assurance)}",
     }

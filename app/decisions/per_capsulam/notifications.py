@@ -2,8 +2,8 @@
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import in_text
-from app.association.organisation.services import name_of
+from app.association.organisation.domain import format_mid_sentence
+from app.association.organisation.services import get_association_name
 from app.decisions.per_capsulam.models import PerCapsulamDecision, PerCapsulamVoter
 from app.kernel.mail.templating import Email, queue_rendered, render_email
 
@@ -14,9 +14,9 @@ def queue_question(
     """``why`` explains why this voter is asked later than the others."""
     email = render_email(
         "decisions/per_capsulam/email/question.txt",
-        association=name_of(session),
+        association=get_association_name(session),
         decision=decision,
-        body=in_text(decision.body.name),
+        body=format_mid_sentence(decision.body.name),
         instead_of=why,
     )
     queue_email(session, decision, email, address=voter.person.email, name=voter.name)
@@ -45,7 +45,7 @@ def queue_email(
         queue_rendered(
             session,
             email,
-            sender=name_of(session),
+            sender=get_association_name(session),
             address=address,
             name=name,
             subject_type=PerCapsulamDecision.__tablename__,

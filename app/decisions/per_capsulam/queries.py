@@ -117,7 +117,7 @@ def of_file(session: Session, file_version_id: int) -> PerCapsulamDecision | Non
 
 def regulars(session: Session, body_id: int) -> list[SeatRow]:
     """Return the regulars of a body today, the chair first."""
-    seats = organisation_queries.seats_at(session, body_id=body_id, day=clock.today())
+    seats = organisation_queries.list_seats_on(session, body_id=body_id, day=clock.today())
     return [seat for seat in seats if seat.role in domain.REGULARS]
 
 
@@ -144,7 +144,7 @@ class Places:
 
 def places(session: Session, found: PerCapsulamDecision) -> Places:
     """Work out who holds each of a question's places as the board sits today."""
-    sitting = organisation_queries.seats_at(session, body_id=found.body_id, day=clock.today())
+    sitting = organisation_queries.list_seats_on(session, body_id=found.body_id, day=clock.today())
     roles = {seat.person_id: seat.role for seat in sitting}
     seated: list[PerCapsulamVoter] = []
     left: list[PerCapsulamVoter] = []
@@ -195,7 +195,7 @@ def asking_facts(
     session: Session, found: PerCapsulamDecision, *, nobody_recused: bool
 ) -> AskingFacts:
     """Load the facts that are checked before a question is sent."""
-    charter = organisation_queries.charter(session)
+    charter = organisation_queries.get_charter(session)
     seats = regulars(session, found.body_id)
     lacking = ((seat.name, lacks(session, seat)) for seat in seats)
     return AskingFacts(

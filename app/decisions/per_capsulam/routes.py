@@ -91,7 +91,7 @@ def decision(decision_id: int) -> ViewResponse:
         show_answers=not waits or bool(own & answered.keys()),
         form_words=FORM_WORDS,
         matter_words=MATTER_WORDS,
-        shown_by=domain.assurance_words,
+        shown_by=domain.describe_assurance,
         votes=votes_words(queries.answers_of(found)) if found.number else "",
         export=sealing.find_export(session, file_id, sealed=True) if file_id else None,
         entries=audit_log.list_entries(session, found),
@@ -153,7 +153,7 @@ def answer(decision_id: int) -> ViewResponse:
     return form.render(
         "decisions/per_capsulam/answer.html",
         found=found,
-        has=accounts.second_factors(session, actor.user_id),
+        has=accounts.load_second_factors(session, actor.user_id),
     )
 
 
@@ -185,7 +185,7 @@ def index() -> ViewResponse:
         "decisions/per_capsulam/index.html",
         decisions=queries.decisions(session, drafts=may_prepare),
         states=STATE_WORDS,
-        turned_on=organisation_queries.charter(session).per_capsulam,
+        turned_on=organisation_queries.get_charter(session).per_capsulam,
         may_prepare=may_prepare,
     )
 
@@ -194,7 +194,7 @@ def index() -> ViewResponse:
 @requires(policies.PREPARE_PER_CAPSULAM)
 def new() -> ViewResponse:
     """Warn that the form is legally uncertain, and create a draft question."""
-    if not organisation_queries.charter(db.session()).per_capsulam:
+    if not organisation_queries.get_charter(db.session()).per_capsulam:
         return redirect_to("per_capsulam.index")
     form = forms.QuestionForm()
     form.prevent_double_submit = True
@@ -287,7 +287,7 @@ def send(decision_id: int) -> ViewResponse:
     ):
         told = f"Frågan skickas nu till {len(voters)} ledamöter."
         return flash_and_redirect(told, "per_capsulam.decision", decision_id=decision_id)
-    vacant = organisation_queries.charter(db.session()).board_seats - len(voters)
+    vacant = organisation_queries.get_charter(db.session()).board_seats - len(voters)
     empty = vacant_words(vacant) if vacant > 0 else ""
     return form.render("decisions/per_capsulam/send.html", found=found, voters=voters, empty=empty)
 

@@ -62,10 +62,10 @@ def prepare(session: Session, *, actor: Actor, facts: QuestionFacts) -> models.P
         DomainError: ``per_capsulam.off`` while the association has not turned the form on, and
             what :func:`check_question` raises.
     """
-    if not organisation_queries.charter(session).per_capsulam:
+    if not organisation_queries.get_charter(session).per_capsulam:
         raise DomainError("per_capsulam.off")
     made = models.PerCapsulamDecision(
-        body_id=organisation_queries.board(session).id,
+        body_id=organisation_queries.get_board(session).id,
         created_at=clock.now(),
         created_by=actor.name,
         state=PcState.DRAFT,
@@ -87,7 +87,7 @@ def edit(session: Session, *, actor: Actor, decision_id: int, facts: QuestionFac
 def _fill(session: Session, found: models.PerCapsulamDecision, facts: QuestionFacts) -> None:
     domain.check_question(facts.heading, facts.reason, considered=facts.considered)
     if facts.case_id:
-        found.case_id = register.case(session, facts.case_id).id
+        found.case_id = register.get_case(session, facts.case_id).id
     found.heading = facts.heading.strip()
     found.reason = facts.reason.strip()
     background = facts.background.strip()
@@ -191,7 +191,7 @@ def send(session: Session, *, actor: Actor, decision_id: int, nobody_recused: bo
 
 def _freeze(session: Session, found: models.PerCapsulamDecision) -> None:
     found.frozen = domain.frozen_text(
-        association=organisation.name_of(session),
+        association=organisation.get_association_name(session),
         body=found.body.name,
         case_number=found.case.number if found.case else "",
         heading=found.heading,
@@ -384,7 +384,7 @@ def _queue_outcome(session: Session, found: models.PerCapsulamDecision, email: E
         return
     places = queries.places(session, found)
     addressees = {voter.person.email: voter.name for voter in places.seated}
-    office = organisation_queries.office_at(session, clock.today())
+    office = organisation_queries.list_office_seats(session, clock.today())
     addressees |= {seat.email: seat.name for seat in office}
     for address, name in addressees.items():
         notifications.queue_email(session, found, email, address=address, name=name)
@@ -537,5 +537,5 @@ def _faults(found: models.PerCapsulamDecision) -> Iterator[Finding]:
 def decision_series(session: Session, year: int) -> list[NumberSeries]:
     """Return the year's series, where the association decides per capsulam (rule NUM)."""
     asked, written = "Nästa beslut per capsulam", partial(label, year=year)
-    used = organisation_queries.charter(session).per_capsulam
+    used = organisation_queries.get_charter(session).per_capsulam
     return [NumberSeries(domain.series(year), Numbered.OUTSIDE, asked, written)] if used else []

@@ -128,7 +128,7 @@ def search(session: Session, typed: str, today: date) -> list[Hit]:
     Those of a case are also found by its number, however it is written, and a meeting by its day.
     Returns one hit more than the page shows, so that it can say that there are others.
     """
-    number = register.sought(session, " ".join(typed.split()))
+    number = register.resolve_search_text(session, " ".join(typed.split()))
     texts = (PublishedParagraph.text, PublishedParagraph.label)
     words = map(lemmas.stem, search_terms.split_query(number))
     holds_every_word = and_(

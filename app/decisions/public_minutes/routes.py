@@ -21,7 +21,7 @@ from flask import (
 from markupsafe import Markup
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import whose
+from app.association.organisation.domain import format_genitive
 from app.association.register.domain import CasePanel, DecisionCited
 from app.decisions.notice_board.domain import DecisionLine
 from app.decisions.public_minutes import domain, queries, services
@@ -78,7 +78,7 @@ def minutes_markup(data: Mapping[str, Any]) -> Markup:
 
 def title_of(body_name: str) -> str:
     """Return "Styrelsens protokoll"."""
-    return f"{whose(body_name)} protokoll"
+    return f"{format_genitive(body_name)} protokoll"
 
 
 _YEAR = "int(fixed_digits=4)"

@@ -252,7 +252,9 @@ ENDED = "Tiden för publiceringen har gått ut."
 
 def default_end(session: Session) -> date | None:
     """Return the default unpublish day for minutes published today; None for never."""
-    return domain.last_day_default(clock.today(), organisation.charter(session).published_months)
+    return domain.last_day_default(
+        clock.today(), organisation.get_charter(session).published_months
+    )
 
 
 def publish(

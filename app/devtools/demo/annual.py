@@ -139,7 +139,7 @@ def _adopt(player: Player, which: dict[str, Any]) -> None:
 
 def _audit(player: Player, which: dict[str, Any]) -> None:
     session, auditor = player.session, player.cast.people["margareta"]
-    members = organisation.members(session)
+    members = organisation.list_members(session)
     with at(_SIGNED_ON):
         sending.send(recipients=[sending.Recipient(auditor.name, auditor.email)], **which)
     with at(_AUDITED_ON):

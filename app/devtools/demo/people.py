@@ -185,7 +185,7 @@ def _login(session: Session, person: Person, seed: SeedPerson, password_hash: st
     session.add(
         Totp(
             user_id=user.id,
-            secret=strong.hidden(seed_people.APP_SECRET),
+            secret=strong.encrypt_secret(seed_people.APP_SECRET),
             created_at=FOUNDED,
             confirmed_at=FOUNDED,
         )

@@ -20,7 +20,7 @@ from app.site.retention.domain.kinds import Disposable
 def keep_records(session: Session, office: Actor, today: date) -> None:
     day = workday(today - timedelta(days=20))
     with at(day):
-        charter = replace(organisation.charter(session), register_on_web=True)
+        charter = replace(organisation.get_charter(session), register_on_web=True)
         change_settings(session, actor=office, charter=charter)
         term = Term(2, "Arkivmyndighetens gallringsbeslut", day)
         retention.set_term(session, actor=office, key=Disposable.SUMMONSES, term=term)

@@ -5,7 +5,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import letterhead
+from app.association.organisation.domain import build_letterhead
 from app.documents.word import parse_prose
 from app.finance.budget import queries
 from app.finance.budget.domain.sharing import MemberShare, Request
@@ -69,7 +69,7 @@ def request_context(
     """Build the MEDLEMSBIDRAG template context for one member's contribution request."""
     every, (ore, _) = queries.standings(found), request.asked[member.member_id]
     decided = queries.adopted_words(session, found.year)
-    head = letterhead(organisation.get_association(session))
+    head = build_letterhead(organisation.get_association(session))
     return {
         "forbund": head,
         "fragor": ", ".join(filter(None, [by or "Kansliet", head["telefon"], head["epost"]])),

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.reminders.services import ReminderLetter, queue_letter
+from app.association.reminders.services import ReminderEmail, queue_reminder_email
 from app.finance.budget.models import ContributionEntry, ContributionYear, MemberView
 from app.kernel.core import clock
 from app.kernel.core.settings import absolute_url
@@ -29,7 +29,9 @@ def queue_contribution_request(
         giro=contributions.giro,
     )
     people = [(request["mottagare"], entry.sent_to)]
-    queue_letter(session, ReminderLetter(people, email), contributions, [to_attachment(file)])
+    queue_reminder_email(
+        session, ReminderEmail(people, email), contributions, [to_attachment(file)]
+    )
 
 
 def queue_contribution_reminder(
@@ -45,7 +47,9 @@ def queue_contribution_reminder(
         ore=ore,
     )
     people = [(request["mottagare"], address)]
-    queue_letter(session, ReminderLetter(people, email), contributions, [to_attachment(file)])
+    queue_reminder_email(
+        session, ReminderEmail(people, email), contributions, [to_attachment(file)]
+    )
 
 
 def queue_contribution_withdrawn(
@@ -57,7 +61,7 @@ def queue_contribution_withdrawn(
         entry=entry,
         member=member,
     )
-    queue_letter(session, ReminderLetter([(member, entry.sent_to)], email), contributions)
+    queue_reminder_email(session, ReminderEmail([(member, entry.sent_to)], email), contributions)
 
 
 def queue_consultation(session: Session, view: MemberView, token: str) -> None:
@@ -71,7 +75,7 @@ def queue_consultation(session: Session, view: MemberView, token: str) -> None:
         link=absolute_url(f"/samrad/svar/{token}"),
     )
     people, attachments = [(view.member.name, view.email)], [to_attachment(consultation.proposal)]
-    queue_letter(session, ReminderLetter(people, email), consultation, attachments)
+    queue_reminder_email(session, ReminderEmail(people, email), consultation, attachments)
 
 
 def queue_consultation_receipt(session: Session, view: MemberView, answer: str) -> None:
@@ -82,6 +86,6 @@ def queue_consultation_receipt(session: Session, view: MemberView, answer: str) 
         member=view.member.name,
         answer=answer,
     )
-    queue_letter(
-        session, ReminderLetter([(view.member.name, view.email)], email), view.consultation
+    queue_reminder_email(
+        session, ReminderEmail([(view.member.name, view.email)], email), view.consultation
     )

@@ -183,7 +183,7 @@ def name_budget_using_line(session: Session, key: str) -> str:
 
 def board_meetings(session: Session) -> list[MeetingAhead]:
     """Return the board's meetings whose agenda can still be written, the nearest first."""
-    board = organisation.board(session).id
+    board = organisation.get_board(session).id
     ahead = agenda_queries.list_meetings_ahead(session, clock.today())
     return [meeting for meeting in ahead if meeting.body_id == board]
 
@@ -226,7 +226,7 @@ def _waiting(*, today: date) -> db.Statement:
 
 def members(session: Session, year: int) -> list[Member]:
     """Return the association's members on 1 January of a year."""
-    found = organisation.members(session, date(year, 1, 1))
+    found = organisation.list_members(session, date(year, 1, 1))
     return [_member(member) for member in found]
 
 

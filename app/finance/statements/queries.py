@@ -263,7 +263,7 @@ def _faults(
         yield from checks.unsplit(tables, year)
     if outcome.whole_year:
         yield from checks.unreceived(outcome, budget.contributions(session, year))
-        yield from checks.large_equity(tables, organisation.charter(session).equity_percent)
+        yield from checks.large_equity(tables, organisation.get_charter(session).equity_percent)
 
 
 def _better_places(session: Session, used: Books) -> Iterator[domain.FailedCheck]:
@@ -318,7 +318,7 @@ def _participation(session: Session, year: int, as_of: date) -> Participation:
         .options(selectinload(Initiative.extensions))
     )
     found = sorted(session.scalars(near), key=lambda one: (one.name.casefold(), one.id))
-    least = organisation.charter(session).smallest_group
+    least = organisation.get_charter(session).smallest_group
     schedules = [schedule.until(as_of) for schedule in reports.schedules(session, found)]
     said = situation(session, schedules, year=year, today=clock.today(), least=least)
     initiatives = [

@@ -10,7 +10,7 @@ from flask import render_template, request
 from sqlalchemy.orm import Session
 
 from app.association.accounts.services.send_check import SendCheck, check_before_send
-from app.association.organisation.queries import charter
+from app.association.organisation.queries import get_charter
 from app.documents import kinds
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
@@ -80,7 +80,7 @@ def letter(found: Application, _: Access) -> ViewResponse:
         undelivered=not states.isdisjoint(UNDELIVERED_STATES),
         send_check=_check_send(recipients, is_held_back=bool(inside)),
         recipients=recipients,
-        lacks_court=bool(context["overklagande"]) and not charter(session).appeal_court,
+        lacks_court=bool(context["overklagande"]) and not get_charter(session).appeal_court,
         granting=found.outcome in domain.GRANTED,
         agreement=queries.agreement(session, found.id),
         inside=inside,

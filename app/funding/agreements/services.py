@@ -11,7 +11,7 @@ from sqlalchemy.orm.attributes import flag_modified
 
 from app.association.organisation import queries as organisation
 from app.association.register.domain import RecordDirection
-from app.association.register.domain.wording import inside
+from app.association.register.domain.wording import format_as_subclause
 from app.documents import kinds
 from app.documents.files import services as files
 from app.documents.files.domain import JPEG, PDF, PNG
@@ -111,7 +111,7 @@ def _changed_terms(session: Session, application: Application, change: Change) -
 def _list_conditions(session: Session, application: Application) -> list[str]:
     decision = ruling_queries.latest_in_effect(session, application.id)
     conditions = ruling_queries.ruling_of(decision).conditions if decision else ()
-    return [capfirst(inside(condition)) for condition in conditions]
+    return [capfirst(format_as_subclause(condition)) for condition in conditions]
 
 
 def _conditions(session: Session, application: Application) -> str:

@@ -6,7 +6,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import letterhead
+from app.association.organisation.domain import build_letterhead
 from app.association.organisation.queries import get_association
 from app.documents.files.domain import clean_filename_part
 from app.kernel.core import clock
@@ -19,7 +19,7 @@ def head(
 ) -> Context:
     """Build a document's header data; issuer and date default to the office and today."""
     return {
-        "forbund": letterhead(get_association(session)),
+        "forbund": build_letterhead(get_association(session)),
         "dokumenttyp": kind,
         "organ": by or "Kansliet",
         "datum": (day or clock.today()).isoformat(),

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.queries import sender_name
+from app.association.accounts.queries import get_sender_name
 from app.documents.screening import queries as screening
 from app.funding.applications import queries
 from app.funding.applications.domain.changes import Topic
@@ -106,7 +106,7 @@ def queue_emails(
 
     It goes to :func:`list_recipients` unless ``to`` is given.
     """
-    sender = sender_name(session)
+    sender = get_sender_name(session)
     without_access = email
     if build_application_url(application) in email.text:
         note = render_text("funding/applications/email/_login_needed.txt")

@@ -17,7 +17,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.services import SeatValues, add_seat
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
-from app.association.reminders.services import arriving
+from app.association.reminders.services import arrivals
 from app.documents.files import services as files
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
@@ -136,8 +136,8 @@ def news(
     session: Session, actor: Actor | None, application: Application, text: str, path: str = ""
 ) -> None:
     """E-mail the office about an arrival; ``path`` extends the application's URL."""
-    arriving.arrived(
-        session, actor=actor, text=text, place=build_application_path(application, path)
+    arrivals.record_arrival(
+        session, actor=actor, text=text, path=build_application_path(application, path)
     )
 
 
@@ -252,8 +252,8 @@ def is_office_address(session: Session, email: str) -> bool:
 
     The office checks and approves what applicants ask for, so it is never on their side.
     """
-    office = organisation.office_at(session, clock.today())
-    user = accounts.user_by_email(session, email)
+    office = organisation.list_office_seats(session, clock.today())
+    user = accounts.find_user_by_email(session, email)
     if user is not None:
         return any(seat.person_id == user.person_id for seat in office)
     return any(seat.email.lower() == email.strip().lower() for seat in office)
@@ -261,7 +261,7 @@ def is_office_address(session: Session, email: str) -> bool:
 
 def ensure_applicant_seat(session: Session, actor: Actor | None, person_id: int) -> None:
     today = clock.today()
-    seats = organisation.seats_of_person(session, person_id, today)
+    seats = organisation.get_person_roles(session, person_id, today)
     if not any(role is Role.APPLICANT for role, _ in seats):
         values = SeatValues(person_id=person_id, role=Role.APPLICANT, valid_from=today)
         add_seat(session, actor=actor, values=values)
@@ -280,7 +280,7 @@ def find_or_create_colleague(
     """
     if not colleague.email.strip():
         raise DomainError("application.collaborator_email_missing", field="email")
-    user = accounts.user_by_email(session, colleague.email)
+    user = accounts.find_user_by_email(session, colleague.email)
     if user is not None and user.closed_at is not None:
         # Only the office opens a login that it has closed.
         raise DomainError("application.login_closed", field="email")
@@ -294,10 +294,10 @@ def find_or_create_colleague(
     if self_service:
         registered = matching.find_mailbox_owner(session, facts.email)
     else:
-        without_login = [row for row in accounts.people(session) if row.user_id is None]
+        without_login = [row for row in accounts.list_people(session) if row.user_id is None]
         registered = matching.find_by_address_and_name(without_login, facts.name, facts.email)
     if registered is not None:
-        return accounts.person_entity(session, registered.id)
+        return accounts.get_person_entity(session, registered.id)
     person = people.create_person(session, actor=actor, facts=facts, self_registered=self_service)
     session.flush()
     return person

@@ -115,7 +115,7 @@ def comment(session: Session, application_id: int, comment_id: int) -> SectionCo
 
 def places(session: Session, day: date) -> list[str]:
     """List the short names of the association's member kommuner: "Norsjö"."""
-    members = organisation.members(session, day)
+    members = organisation.list_members(session, day)
     return [
         domain.place_name(one.name) for one in members if one.party_type is PartyType.MUNICIPALITY
     ]

@@ -4,8 +4,8 @@ from collections.abc import Sequence
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.queries import person_entity
-from app.association.reminders.services import ReminderLetter, queue_letter
+from app.association.accounts.queries import get_person_entity
+from app.association.reminders.services import ReminderEmail, queue_reminder_email
 from app.funding.approvers.domain import Approver
 from app.kernel.core.settings import absolute_url
 from app.kernel.mail.templating import Email, render_email, render_text
@@ -29,8 +29,8 @@ def _queue(
     )
     people = [(recipient.name, recipient.email) for recipient in recipients]
     personal = {confirmer.email.lower(): request for confirmer in confirmers}
-    person = person_entity(session, about.person_id)
-    queue_letter(session, ReminderLetter(people, email, personal), person)
+    person = get_person_entity(session, about.person_id)
+    queue_reminder_email(session, ReminderEmail(people, email, personal), person)
 
 
 def queue_waiting(

@@ -9,7 +9,7 @@ from typing import Any
 from sqlalchemy import Row, and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
-from app.association.accounts.domain import HELP_ACTIONS, HELP_OR_INVITATION
+from app.association.accounts.domain import INTERVENTION_ACTIONS, INTERVENTION_OR_INVITE_ACTIONS
 from app.association.accounts.models import Person, User
 from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Association, Body, Seat
@@ -76,7 +76,7 @@ def find_handlers(session: Session, person_ids: Collection[int]) -> dict[int, fr
 def _find_managers(session: Session) -> frozenset[int]:
     """Return the person ids of all who have ever given a seat or reset a login."""
     statement = select(User.person_id).join(AuditEntry, AuditEntry.user_id == User.id).distinct()
-    actions = (*SEAT_ACTIONS, *HELP_ACTIONS)
+    actions = (*SEAT_ACTIONS, *INTERVENTION_ACTIONS)
     return frozenset(session.scalars(statement.where(AuditEntry.action.in_(actions))))
 
 
@@ -150,7 +150,7 @@ def _select_handling(*, person_ids: Sequence[int]) -> db.Statement:
     about_people = entries.add_columns(AuditEntry.subject_id.label("person_id")).where(
         AuditEntry.subject_type == Person.__tablename__,
         AuditEntry.subject_id.in_(person_ids),
-        AuditEntry.action.in_((*HELP_OR_INVITATION, *_ADDRESS_ACTIONS)),
+        AuditEntry.action.in_((*INTERVENTION_OR_INVITE_ACTIONS, *_ADDRESS_ACTIONS)),
     )
     about_seats = (
         entries.add_columns(Seat.person_id)
@@ -175,8 +175,8 @@ def _build_approver(login: _Row, entries: Sequence[_Row]) -> Approver:
         if entry.handler_id == login.person_id:
             return False
         if confirmed_through is not None:
-            return entry.action in HELP_OR_INVITATION and entry.id > confirmed_through
-        return entry.action in HELP_OR_INVITATION or bool(entry.at <= login.created_at)
+            return entry.action in INTERVENTION_OR_INVITE_ACTIONS and entry.id > confirmed_through
+        return entry.action in INTERVENTION_OR_INVITE_ACTIONS or bool(entry.at <= login.created_at)
 
     handling = list(filter(counts, entries))
     return Approver(

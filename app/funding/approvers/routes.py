@@ -63,7 +63,7 @@ def confirm(person_id: int) -> ViewResponse:
         candidate=candidate,
         role=ROLE_WORDS[candidate.role],
         sha256=_hash_candidate(candidate),
-        factors=accounts.second_factors(session, actor.user_id),
+        factors=accounts.load_second_factors(session, actor.user_id),
     )
 
 

@@ -2,9 +2,9 @@
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import HELP_ACTIONS
-from app.association.accounts.queries import person_entity
-from app.association.accounts.services import quotas, void_links
+from app.association.accounts.domain import INTERVENTION_ACTIONS
+from app.association.accounts.queries import get_person_entity
+from app.association.accounts.services import expire_invitations, quotas
 from app.association.organisation import queries as organisation
 from app.funding.approvers import notifications, queries
 from app.funding.approvers.domain import Approver
@@ -18,7 +18,7 @@ from app.kernel.database import audit_log, db
 
 _note = audit_log.Recorder("approvers")
 _OPERATOR = "Den som sköter driften"
-_WATCHED = {*HELP_ACTIONS, *queries.SEAT_ACTIONS, "accounts.use_invitation"}
+_WATCHED = {*INTERVENTION_ACTIONS, *queries.SEAT_ACTIONS, "accounts.use_invitation"}
 _REMINDERS = Limit("approver-reminder", 1, 7 * DAY, "")
 
 
@@ -72,8 +72,8 @@ def _confirm(
     session: Session, actor: Actor | None, candidate: Approver, approvers: list[Approver]
 ) -> None:
     _add_confirmation(session, candidate, actor)
-    person = person_entity(session, candidate.person_id)
-    void_links(session, db.or_404(person.user))  # whoever sent one may have kept it
+    person = get_person_entity(session, candidate.person_id)
+    expire_invitations(session, db.or_404(person.user))  # whoever sent one may have kept it
     _note(session, actor, person, "confirm", f"bekräftade {candidate.name} som attestant")
     notifications.queue_confirmed(session, candidate, approvers, actor.name if actor else _OPERATOR)
 
@@ -113,11 +113,11 @@ def announce_renaming(session: Session, entry: audit_log.AuditEntry, _subject: o
     approvers = queries.list_approvers(session)
     renamed = next((row for row in approvers if row.person_id == entry.subject_id), None)
     if renamed and _has_payments(session):
-        person = person_entity(session, renamed.person_id)
+        person = get_person_entity(session, renamed.person_id)
         given_name = before.get("given_name", person.given_name)
         old_name = f"{given_name} {before.get('family_name', person.family_name)}".strip()
         notifications.queue_renamed(session, renamed, approvers, old_name, entry.actor_name)
 
 
 def _has_payments(session: Session) -> bool:
-    return Feature.APPLICATIONS not in organisation.hidden_features(session)
+    return Feature.APPLICATIONS not in organisation.get_hidden_features(session)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.queries import sender_name
+from app.association.accounts.queries import get_sender_name
 from app.funding.calls.models import SignUp
 from app.funding.calls.queries import mask_call
 from app.kernel.core import clock
@@ -23,7 +23,7 @@ def queue_sign_up(session: Session, sign_up: SignUp, *, link: str, known: bool) 
     queue_rendered(
         session,
         email,
-        sender=sender_name(session),
+        sender=get_sender_name(session),
         address=sign_up.email,
         subject_type=SignUp.__tablename__,
         subject_id=sign_up.id,

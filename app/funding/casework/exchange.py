@@ -24,7 +24,7 @@ from app.association.register.exchange import (
     RECORD,
     SINGLE_FILES,
     SOMEBODY,
-    read_row,
+    deserialize_row,
 )
 from app.association.register.models import Case, Record
 from app.documents.files.models import FileVersion
@@ -135,8 +135,8 @@ class _Record(exchange.InlineReference):
     def resolve(self, file: transfer.Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the record with these facts, or of a new one."""
         case = ONE_CASE.resolve(file, file.document["application"]["case"], None)
-        facts = read_row(RECORD, given)
-        for record in register_queries.records(file.session, case):
+        facts = deserialize_row(RECORD, given)
+        for record in register_queries.list_records(file.session, case):
             if (record.content, record.dated) == (facts["content"], facts["dated"]):
                 return record.id
         made = services.register_record(file.session, actor=file.actor, case_id=case, **facts)

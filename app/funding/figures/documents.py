@@ -10,7 +10,7 @@ from typing import Any
 from xlsxwriter import Workbook
 from xlsxwriter.worksheet import Worksheet
 
-from app.association.organisation.domain import Letterhead, letterhead
+from app.association.organisation.domain import Letterhead, build_letterhead
 from app.documents.word import parse_prose
 from app.documents.word.charts import MAX_LABEL_CHARS
 from app.funding.figures.domain.exhibits import (
@@ -51,7 +51,7 @@ def context(paper: WholeDocument, association: Letterhead, body: str) -> Block:
     cover = paper.cover
     above_signatures = "\n".join(filter(None, (paper.attestation, paper.signing)))
     return {
-        "forbund": letterhead(association),
+        "forbund": build_letterhead(association),
         "dokumenttyp": paper.kind,
         "organ": body,
         "datum": paper.day.isoformat(),

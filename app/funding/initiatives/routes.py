@@ -10,9 +10,9 @@ from flask import Blueprint, render_template, request, url_for
 from markupsafe import Markup
 from sqlalchemy.orm import Session
 
-from app.association.organisation.queries import hidden_features
+from app.association.organisation.queries import get_hidden_features
 from app.association.register.domain import CasePanel, DecisionCited
-from app.association.register.services import decisions_published, places_of
+from app.association.register.services import decisions_published, map_decision_urls
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as application_queries
@@ -89,14 +89,14 @@ def initiative(initiative_id: int) -> ViewResponse:
     found = queries.initiative_for(session, require_actor(), initiative_id, domain.READ_INITIATIVE)
     actor, access = require_actor(), queries.access(session, found)
     grants = queries.grants(session, found)
-    places = places_of(session, actor, {one.application.decision_cited for one in grants})
+    places = map_decision_urls(session, actor, {one.application.decision_cited for one in grants})
     ids = queries.application_ids(found)
     changes = [
         *agreement_queries.list_changes_under_way(session, ids),
         *agreement_queries.list_draft_changes(session, ids),
     ]
     opens = application_queries.readable(session, actor, [*ids, *(one.id for one in changes)])
-    builders = filter_shown(services.initiative_panels, hidden_features(session))
+    builders = filter_shown(services.initiative_panels, get_hidden_features(session))
     panels = [
         InitiativePanel(40, "funding/initiatives/_goals.html"),
         InitiativePanel(

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import letterhead
+from app.association.organisation.domain import build_letterhead
 from app.documents.word import parse_prose
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import queries
@@ -82,7 +82,7 @@ def request_context(session: Session, row: PaymentRequest, sent: str = "") -> di
     """Build the REKVISITION template data for a request that is not yet a payment."""
     found = row.initiative
     return {
-        "forbund": letterhead(organisation.get_association(session)),
+        "forbund": build_letterhead(organisation.get_association(session)),
         "dokumenttyp": "Rekvisition" if sent else "Rekvisition, utkast",
         "organ": "Kansliet",
         "datum": clock.today().isoformat(),

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.reminders.services import Awaited, ReminderLetter, queue_letter
+from app.association.reminders.services import Awaited, ReminderEmail, queue_reminder_email
 from app.funding.payments import queries
 from app.funding.payments.domain import NEXT_STEP, STEP_WORDS, RequestState
 from app.funding.payments.models import Payment, PaymentRequest, RepaymentClaim
@@ -27,8 +27,8 @@ def _build_account_path(initiative: Initiative) -> str:
 
 
 def queue_to_owner(session: Session, initiative: Initiative, email: Email) -> None:
-    queue_letter(
-        session, ReminderLetter(reports.recipients(session, initiative), email), initiative
+    queue_reminder_email(
+        session, ReminderEmail(reports.recipients(session, initiative), email), initiative
     )
 
 
@@ -39,24 +39,26 @@ def _list_payees(session: Session, request: PaymentRequest) -> list[tuple[str, s
 
 
 def queue_to_payees(session: Session, request: PaymentRequest, email: Email) -> None:
-    queue_letter(session, ReminderLetter(_list_payees(session, request), email), request.initiative)
+    queue_reminder_email(
+        session, ReminderEmail(_list_payees(session, request), email), request.initiative
+    )
 
 
 def _build_approval_request(
     session: Session, request: PaymentRequest, _today: date | None = None
-) -> ReminderLetter:
+) -> ReminderEmail:
     email = render_email(
         "funding/payments/email/approval_request.txt",
         request=request,
         verb=STEP_WORDS[NEXT_STEP[request.state]],
     )
     approvers = queries.in_turn(session, request)
-    return ReminderLetter([(person.name, person.email) for person in approvers], email)
+    return ReminderEmail([(person.name, person.email) for person in approvers], email)
 
 
 def queue_approval_request(session: Session, request: PaymentRequest) -> None:
     """Ask those who can take the request's next step."""
-    queue_letter(session, _build_approval_request(session, request), request.initiative)
+    queue_reminder_email(session, _build_approval_request(session, request), request.initiative)
 
 
 def queue_void_request(session: Session, payment: Payment, *, requester: str, entry: str) -> None:
@@ -69,7 +71,7 @@ def queue_void_request(session: Session, payment: Payment, *, requester: str, en
         path=f"{_build_account_path(payment.initiative)}/stryk/betalning/{payment.id}",
     )
     people = [(person.name, person.email) for person in queries.second_persons(session, payment)]
-    queue_letter(session, ReminderLetter(people, email), payment.initiative)
+    queue_reminder_email(session, ReminderEmail(people, email), payment.initiative)
 
 
 def format_claim(claim: RepaymentClaim) -> str:
@@ -77,20 +79,20 @@ def format_claim(claim: RepaymentClaim) -> str:
     return render_text("funding/payments/email/_claim.txt", claim=claim)
 
 
-def _build_claim_reminder(session: Session, claim: RepaymentClaim, _today: date) -> ReminderLetter:
+def _build_claim_reminder(session: Session, claim: RepaymentClaim, _today: date) -> ReminderEmail:
     email = render_email(
         "funding/payments/email/claim_reminder.txt", initiative=claim.initiative, claim=claim
     )
-    return ReminderLetter(reports.recipients(session, claim.initiative), email)
+    return ReminderEmail(reports.recipients(session, claim.initiative), email)
 
 
 def _build_change_reminder(
     session: Session, request: PaymentRequest, _today: date
-) -> ReminderLetter:
+) -> ReminderEmail:
     email = render_email(
         "funding/payments/email/change_reminder.txt", initiative=request.initiative, request=request
     )
-    return ReminderLetter(_list_payees(session, request), email)
+    return ReminderEmail(_list_payees(session, request), email)
 
 
 def _await_request(session: Session, request: PaymentRequest, today: date) -> Awaited:

@@ -435,8 +435,8 @@ def _writers(session: Session, row: PaymentRequest) -> frozenset[int]:
 
 def presidium(session: Session) -> list[SeatRow]:
     """Return the chair and the vice chairs of the board, not those of a committee."""
-    seats = organisation.seats_at(
-        session, body_id=organisation.board(session).id, day=clock.today()
+    seats = organisation.list_seats_on(
+        session, body_id=organisation.get_board(session).id, day=clock.today()
     )
     return [one for one in seats if one.role in domain.PRESIDIUM]
 
@@ -466,7 +466,7 @@ def _asked(session: Session, able: Callable[[int], bool]) -> list[SeatRow]:
         each = {one.person_id: one for one in seats}
         return [seat for person, seat in each.items() if person in present and able(person)]
 
-    return of(organisation.office_at(session, clock.today())) or of(presidium(session))
+    return of(organisation.list_office_seats(session, clock.today())) or of(presidium(session))
 
 
 @dataclass(frozen=True, slots=True)

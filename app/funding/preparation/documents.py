@@ -132,7 +132,7 @@ def brief_context(
 
 
 def _lead(session: Session) -> str:
-    return organisation.charter(session).proposal_words.strip().rstrip(":")
+    return organisation.get_charter(session).proposal_words.strip().rstrip(":")
 
 
 def _summary(session: Session, application: Application, answers: dict[str, Any]) -> list[Any]:
@@ -280,7 +280,7 @@ def official_letter_context(
 
     return {
         **head(session, "Tjänsteskrivelse", heading, application.case_number),
-        "till": organisation.board(session).name,
+        "till": organisation.get_board(session).name,
         "sokande": application.applicant,
         "insats": application.name,
         "slag": application.kind_words,

@@ -206,7 +206,7 @@ def _of_day(day: date) -> ColumnElement[bool]:
 
 
 def list_groups(session: Session) -> list[Body]:
-    bodies = organisation.bodies(session, clock.today())
+    bodies = organisation.list_bodies(session, clock.today())
     return [body for body in bodies if body.kind is BodyKind.PREPARATORY]
 
 

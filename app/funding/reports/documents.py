@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
-from app.association.organisation.domain import Letterhead, letterhead
+from app.association.organisation.domain import Letterhead, build_letterhead
 from app.documents.word import parse_prose
 from app.funding.figures import domain
 from app.funding.figures.domain import BreakdownChoice, FigureCount, Listing, Measure
@@ -75,7 +75,7 @@ def report_context(
         parts.append(_participants(f"Deltagare {when}", sheet, flow, every))
     whole = f" och för hela insatsen sedan den {format_day(initiative.starts_on)}"
     return {
-        "forbund": letterhead(association),
+        "forbund": build_letterhead(association),
         "dokumenttyp": period.name,
         "organ": initiative.owner,
         "datum": today.isoformat(),
@@ -228,7 +228,7 @@ def situation_context(
     reported = sum(one.latest is not None for one in standings)
     opening = f"Insatser som har rapporterat: {reported} av {len(standings)}."
     return {
-        "forbund": letterhead(association),
+        "forbund": build_letterhead(association),
         "dokumenttyp": "Uppföljning",
         "organ": body,
         "datum": today.isoformat(),

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.reminders.services import Awaited, ReminderLetter, queue_letter
+from app.association.reminders.services import Awaited, ReminderEmail, queue_reminder_email
 from app.funding.reports import queries
 from app.funding.reports.domain import Period
 from app.funding.reports.models import ProgressReport
@@ -31,14 +31,14 @@ def build_report_path(initiative: Initiative, number: int) -> str:
 
 def _address_to_owner(
     session: Session, initiative: Initiative, period: Period, email: Email
-) -> ReminderLetter:
+) -> ReminderEmail:
     people = queries.recipients(session, initiative)
-    return ReminderLetter(people, email, page=build_report_path(initiative, period.number))
+    return ReminderEmail(people, email, page=build_report_path(initiative, period.number))
 
 
 def _build_reminder(
     session: Session, initiative: Initiative, period: Period, today: date
-) -> ReminderLetter:
+) -> ReminderEmail:
     email = render_email(
         "funding/reports/email/reminder.txt", initiative=initiative, period=period, today=today
     )
@@ -49,7 +49,9 @@ def queue_accepted(session: Session, initiative: Initiative, report: ProgressRep
     email = render_email(
         "funding/reports/email/accepted.txt", initiative=initiative, period=report.period
     )
-    queue_letter(session, _address_to_owner(session, initiative, report.period, email), initiative)
+    queue_reminder_email(
+        session, _address_to_owner(session, initiative, report.period, email), initiative
+    )
 
 
 def queue_returned(session: Session, initiative: Initiative, report: ProgressReport) -> None:
@@ -60,7 +62,9 @@ def queue_returned(session: Session, initiative: Initiative, report: ProgressRep
         today=clock.today(),
         remark=report.remark,
     )
-    queue_letter(session, _address_to_owner(session, initiative, report.period, email), initiative)
+    queue_reminder_email(
+        session, _address_to_owner(session, initiative, report.period, email), initiative
+    )
 
 
 def queue_extension(
@@ -74,7 +78,9 @@ def queue_extension(
         today=clock.today(),
         remark=reason,
     )
-    queue_letter(session, _address_to_owner(session, initiative, report.period, email), initiative)
+    queue_reminder_email(
+        session, _address_to_owner(session, initiative, report.period, email), initiative
+    )
 
 
 _AHEAD = 30  # days before its last day that a report is something to do
@@ -88,7 +94,7 @@ def list_awaited(session: Session, today: date) -> list[Awaited]:
 
 def iter_awaited(session: Session, schedules: Iterable[Schedule], today: date) -> Iterator[Awaited]:
     """Yield one for each initiative, so that an owner who is far behind gets one e-mail."""
-    charter = organisation.charter(session)
+    charter = organisation.get_charter(session)
     before, after = charter.report_days_before, charter.report_days_after
     for schedule in schedules:
         period = schedule.owed

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
-from app.association.reminders.services.arriving import arrived
+from app.association.reminders.services.arrivals import record_arrival
 from app.documents.kinds.reports import INSATSRAPPORT
 from app.funding.figures import services as figures
 from app.funding.initiatives import services as initiatives
@@ -165,8 +165,8 @@ def send(
     )
     _step(session, actor, row, ReportEvent.SEND, f"skickade in {title.lower()}")
     text = f"{initiative.name}: {title.lower()} har kommit in"
-    arrived(
-        session, actor=actor, text=text, place=notifications.build_report_path(initiative, number)
+    record_arrival(
+        session, actor=actor, text=text, path=notifications.build_report_path(initiative, number)
     )
 
 

@@ -7,7 +7,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation.domain import spoken
+from app.association.organisation.domain import strip_abbreviation
 from app.documents.word import parse_prose
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context, head
@@ -64,7 +64,7 @@ _NEXT = {
 
 def get_office_signatory(session: Session) -> dict[str, str]:
     """Return the director's name and title, or "Kansliet" if there is no director."""
-    seats = organisation_queries.office_at(session, clock.today())
+    seats = organisation_queries.list_office_seats(session, clock.today())
     found = next((seat for seat in seats if seat.role is Role.DIRECTOR), None)
     if found is None:
         return {"namn": "Kansliet", "roll": ""}
@@ -94,7 +94,7 @@ def letter_context(
 ) -> Context:
     """Build the BESLUTSMEDDELANDE template data for a decision in effect."""
     ruling = queries.ruling_of(row)
-    charter = organisation_queries.charter(session)
+    charter = organisation_queries.get_charter(session)
     # The answer to a change goes to the owner that asked for it, also when another takes over.
     asking = (application.extends if application.topic else None) or application
     organisation = application_queries.answers(session, asking.id).get("organisation", {})
@@ -132,7 +132,7 @@ def _format_opening(
     session: Session, decision: models.ApplicationDecision, paragraph: models.RecordedDecision
 ) -> str:
     kind = DecisionKind.GRANT_IN_PART if decision.ends_on else decision.kind
-    opening = _OPENINGS[kind].format(body=spoken(paragraph.body_name))
+    opening = _OPENINGS[kind].format(body=strip_abbreviation(paragraph.body_name))
     if not decision.cause:
         return opening
     replaced = "det tidigare beslutet i ärendet"

@@ -10,7 +10,12 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation.domain import BodyKind, in_text, letterhead, whose
+from app.association.organisation.domain import (
+    BodyKind,
+    build_letterhead,
+    format_genitive,
+    format_mid_sentence,
+)
 from app.kernel.core import clock
 from app.meetings.agenda.domain import ItemKind, MeetingState, agenda, changes
 from app.meetings.agenda.models import Meeting, Summons
@@ -36,19 +41,19 @@ def summons_context(session: Session, meeting: Meeting, before: Summons | None) 
     page shows.
     """
     association = organisation_queries.get_association(session)
-    charter = organisation_queries.charter(session)
+    charter = organisation_queries.get_charter(session)
     body = meeting.body
     if body.kind is not BodyKind.BOARD:
-        charter = charter.spoken_by(body.name)
+        charter = charter.adapt_to_body(body.name)
     papers = item_queries.annexes(session, meeting.id)
     today = clock.today().isoformat()
     context: Context = {
-        "forbund": letterhead(association),
+        "forbund": build_letterhead(association),
         "dokumenttyp": "Kallelse/underrättelse",
         "organ": body.name,
         "datum": today,
         "dnr": meeting.case.number,
-        "rubrik": f"Kallelse till {whose(in_text(body.name))} sammanträde",
+        "rubrik": f"Kallelse till {format_genitive(format_mid_sentence(body.name))} sammanträde",
         "reviderad": "",
         "andringar": [],
         "tid": time_and_place(meeting),
@@ -85,7 +90,7 @@ def _convener(session: Session, meeting: Meeting, association: Association) -> s
     person = meeting.convener
     if person is None:
         return association.name
-    seats = organisation_queries.every_seat_of(session, person.id)
+    seats = organisation_queries.list_person_seats(session, person.id)
     day = meeting.held_on
     held = [
         seat

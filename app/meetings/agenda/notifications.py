@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from icalendar import Calendar, Event, vCalAddress, vText
 from sqlalchemy.orm import Session
 
-from app.association.organisation.domain import in_text, whose
+from app.association.organisation.domain import format_genitive, format_mid_sentence
 from app.kernel.core import clock, days
 from app.kernel.http.ui import clock_time, long_date
 from app.kernel.mail.outbox import OutboxMessage, queue_mail, to_attachment
@@ -145,7 +145,7 @@ def _render_summons(meeting: Meeting, mailing: Mailing, person: Convenee, reply_
         mailing=mailing,
         summons=mailing.context,
         kind=SUMMONS_WORDS[mailing.kind],
-        body_genitive=whose(meeting.body.name),
+        body_genitive=format_genitive(meeting.body.name),
         when=_format_time(mailing.context),
         is_revised=mailing.kind is SummonsKind.REVISED,
         is_required=person.required,
@@ -159,14 +159,14 @@ def _render_cancellation(meeting: Meeting, mailing: Mailing) -> Email:
     if meeting.state is MeetingState.CANCELLED:
         return render_email(
             "meetings/agenda/email/cancelled.txt",
-            body_genitive=whose(meeting.body.name),
+            body_genitive=format_genitive(meeting.body.name),
             when=when,
             cause=meeting.cancelled_because,
             link=mailing.link,
         )
     return render_email(
         "meetings/agenda/email/no_longer_called.txt",
-        body_genitive=whose(in_text(meeting.body.name)),
+        body_genitive=format_genitive(format_mid_sentence(meeting.body.name)),
         when=when,
         is_moved=when != meeting.day.text,
     )
@@ -223,7 +223,7 @@ def render_substitute_request(
     return render_email(
         "meetings/agenda/email/substitute_request.txt",
         meeting=meeting,
-        body_genitive=whose(in_text(meeting.body.name)),
+        body_genitive=format_genitive(format_mid_sentence(meeting.body.name)),
         when=_format_start(meeting),
         regular=regular,
         has_answered=has_answered,
@@ -235,7 +235,7 @@ def render_substitute_released(meeting: Meeting, *, regular: str, regular_attend
     return render_email(
         "meetings/agenda/email/substitute_released.txt",
         meeting=meeting,
-        body_genitive=whose(in_text(meeting.body.name)),
+        body_genitive=format_genitive(format_mid_sentence(meeting.body.name)),
         when=_format_start(meeting),
         regular=regular,
         regular_attends=regular_attends,
@@ -247,7 +247,7 @@ def render_absence_receipt(meeting: Meeting, *, substitute: str, link: str) -> E
     return render_email(
         "meetings/agenda/email/absence_receipt.txt",
         meeting=meeting,
-        body_genitive=whose(in_text(meeting.body.name)),
+        body_genitive=format_genitive(format_mid_sentence(meeting.body.name)),
         when=_format_start(meeting),
         substitute=substitute,
         link=link,

@@ -3,7 +3,12 @@
 from collections.abc import Iterable
 from datetime import date, datetime
 
-from app.association.organisation.domain import Charter, Letterhead, letterhead, whose
+from app.association.organisation.domain import (
+    Charter,
+    Letterhead,
+    build_letterhead,
+    format_genitive,
+)
 from app.documents.word import Properties, Value
 from app.kernel.core import clock
 from app.kernel.text.swedish import format_day
@@ -26,14 +31,15 @@ def plan_context(
     day = clock.local_date(plan.adopted_at) if plan.adopted_at else today
     adopted = f"fastställd {day.isoformat()}" if plan.adopted_at else "förslag"
     return {
-        "forbund": letterhead(association),
+        "forbund": build_letterhead(association),
         "dokumenttyp": "Sammanträdesplan",
         "organ": plan.body.name,
         "datum": day.isoformat(),
         "dnr": "",
         "rubrik": f"Sammanträdesplan {plan.year}",
         "inledning": (
-            f"{whose(plan.body.name)} sammanträden {plan.year} ({adopted}). Ansökningar som ska "
+            f"{format_genitive(plan.body.name)} sammanträden {plan.year} ({adopted}). "
+            "Ansökningar som ska "
             "tas upp vid ett sammanträde ska ha kommit in senast den dag som anges."
         ),
         "sammantraden": [_meeting(day, charter) for day in days],
@@ -45,7 +51,7 @@ def plan_properties(plan: MeetingPlan, association: Letterhead, created: datetim
     """Build the Word document properties (title, author, ...) of a meeting plan."""
     return Properties(
         title=f"Sammanträdesplan {plan.year}",
-        subject=f"{whose(plan.body.name)} sammanträden {plan.year}",
+        subject=f"{format_genitive(plan.body.name)} sammanträden {plan.year}",
         keywords="sammanträdesplan",
         author=association.name,
         created=created,

@@ -50,7 +50,7 @@ _LATENESS = {
 
 
 def _plan(session: Session, year: int) -> MeetingPlan | None:
-    return queries.plan(session, body_id=organisation.board(session).id, year=year)
+    return queries.plan(session, body_id=organisation.get_board(session).id, year=year)
 
 
 def _version_of(plan: MeetingPlan) -> int:
@@ -82,9 +82,9 @@ def latest() -> ViewResponse:
 def year(year: int) -> ViewResponse:
     """Show a year's meetings with their deadlines, the annual wheel and the yearly duties."""
     session, today = db.session(), clock.today()
-    charter = organisation.charter(session)
+    charter = organisation.get_charter(session)
     plan = _plan(session, year)
-    board = organisation.board(session).id
+    board = organisation.get_board(session).id
     days = queries.days(session, plan, body_id=board, year=year)
     asked = queries.asked(session, year)
     planned = [day.held_on for day in days if not day.cancelled]
@@ -158,7 +158,7 @@ def word(year: int) -> ViewResponse:
 def propose(year: int) -> ViewResponse:
     """Create a proposed meeting plan for the year, based on the previous year."""
     with db.transaction() as session:
-        board = organisation.board(session)
+        board = organisation.get_board(session)
         services.propose(session, actor=require_actor(), body_id=board.id, year=year)
     words = "Förslaget är skapat. Gå igenom datumen och ändra det som inte passar."
     return flash_and_redirect(words, "planning.year", year=year)
@@ -343,13 +343,13 @@ def own_feed(token: str) -> Response:
     session = db.session()
     owner = _owner(session, token)
     found = queries.feed_meetings(session, owner, clock.today() - _PAST)
-    charter = organisation.charter(session) if is_office(owner, None) else None
+    charter = organisation.get_charter(session) if is_office(owner, None) else None
     return _calendar(found, charter, private=True)
 
 
 def _owner(session: Session, token: str) -> Actor:
     """Return the feed's owner as an Actor with today's seats, which decide its contents."""
-    person = accounts.person_entity(session, queries.feed_owner(session, token))
+    person = accounts.get_person_entity(session, queries.feed_owner(session, token))
     return organisation.load_seats(session, Actor(_NO_USER, person.id, person.name), clock.today())
 
 

@@ -238,7 +238,7 @@ def render_plan(session: Session, *, plan: MeetingPlan) -> Rendered:
     context = documents.plan_context(
         plan,
         queries.days(session, plan, body_id=plan.body_id, year=plan.year),
-        organisation.charter(session),
+        organisation.get_charter(session),
         head,
         queries.asked(session, plan.year),
         today=clock.today(),

@@ -86,8 +86,8 @@ def index(day: date) -> ViewResponse:
     """List a meeting's rättelser, and the §§ that can be corrected."""
     meeting = _meeting(day)
     session = db.session()
-    charter = organisation.charter(session)
-    pattern = charter.pattern_of(meeting.body_id, day.year)
+    charter = organisation.get_charter(session)
+    pattern = charter.get_paragraph_pattern(meeting.body_id, day.year)
     known = _numbers(session, meeting)
     rows = [row for row in minutes.paragraphs_of(session, meeting.id) if row.number in known]
     return render_template(
@@ -221,7 +221,7 @@ def _review_page(
         sha256=made.sha256,
         follows=made.wanted.ruling is not None,
         terms=[pair for pair in request.form.items() if pair[0].startswith(FIELD_PREFIX)],
-        has=accounts.second_factors(session, require_actor().user_id),
+        has=accounts.load_second_factors(session, require_actor().user_id),
     )
 
 
@@ -240,7 +240,7 @@ def correction(day: date, number: int) -> ViewResponse:
         made=made,
         meeting=made.meeting,
         d=made.file_version.data,
-        strong=domain.assurance_words(made.assurance),
+        strong=domain.describe_assurance(made.assurance),
         sealed=sealing.find_export(db.session(), made.file_version_id, sealed=True),
         href=_paragraph_address(made),
     )
@@ -293,7 +293,7 @@ def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     ]
     if not rows:
         return CasePanel()
-    charter = organisation.charter(session)
+    charter = organisation.get_charter(session)
     links = tuple(
         PanelLink(
             f"{title(row.number)} av {services.paragraph_label(charter, row)}",

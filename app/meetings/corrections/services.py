@@ -229,7 +229,7 @@ def list_paragraph_notes(session: Session, paragraph_ids: Sequence[int]) -> list
     found = queries.of_paragraphs(session, paragraph_ids)
     if not found:
         return []
-    charter = organisation.charter(session)
+    charter = organisation.get_charter(session)
     return [
         ParagraphNote(
             paragraph_id=row.paragraph_id,
@@ -253,7 +253,7 @@ def _sentence(row: queries.CorrectionRow, name: str) -> str:
 def paragraph_label(charter: Charter, row: queries.CorrectionRow) -> str:
     """Return the label of the § that a rättelse corrects."""
     year = row.held_on.year
-    return label(charter.pattern_of(row.body_id, year), row.paragraph_number, year)
+    return label(charter.get_paragraph_pattern(row.body_id, year), row.paragraph_number, year)
 
 
 def verify_corrections(session: Session) -> list[Verification]:

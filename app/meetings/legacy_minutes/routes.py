@@ -41,7 +41,7 @@ pages = Blueprint("earlier", __name__, url_prefix="/tidigare-protokoll")
 def read(minutes_id: int) -> ViewResponse:
     """Show imported minutes: their text as written, and their files."""
     minutes = _minutes(minutes_id)
-    records = register.records(db.session(), minutes.case_id)
+    records = register.list_records(db.session(), minutes.case_id)
     files = _files(minutes, records)
     whole = require_actor().may(READ_REGISTER) or minutes.id not in set(
         db.session().scalars(queries.marked())
@@ -91,9 +91,9 @@ def correct(minutes_id: int, number: int) -> ViewResponse:
 def file(minutes_id: int, file_version_id: int) -> ViewResponse:
     """Download an original file of imported minutes."""
     session, minutes = db.session(), _minutes(minutes_id)
-    for serial, row in _files(minutes, register.records(session, minutes.case_id)):
+    for serial, row in _files(minutes, register.list_records(session, minutes.case_id)):
         if row.id == file_version_id:
-            found = register.record_file(
+            found = register.get_record_file(
                 session, case_id=minutes.case_id, serial=serial, file_version_id=row.id
             )
             return download_stored(found)

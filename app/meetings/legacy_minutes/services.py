@@ -83,12 +83,12 @@ def _read_out(
     # The number is outside the series: the office's own register may come in later.
     first = f"{OWN_CASE}{facts.held_on}"
     names = (f"{first} ({number})" if number > 1 else first for number in count(1))
-    body = organisation.body(session, body_id)
+    body = organisation.get_body(session, body_id)
     case = register_services.adopt_case(
         session,
         actor=actor,
         number=next(name for name in names if register.find_case(session, name) is None),
-        heading=capfirst(f"{domain.whose(body.name)} sammanträde {facts.held_on}"),
+        heading=capfirst(f"{domain.format_genitive(body.name)} sammanträde {facts.held_on}"),
         opened_on=facts.held_on,
     )
     register_services.close_case(session, actor=actor, case_id=case.id)

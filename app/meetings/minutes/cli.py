@@ -38,7 +38,7 @@ def export(day: date, name: str | None) -> None:
 def _body_id(session: Session, name: str | None) -> int | None:
     if name is None:
         return None
-    for body in organisation.bodies(session):
+    for body in organisation.list_bodies(session):
         if body.name == name:
             return body.id
     raise click.ClickException(f"Organet {name} finns inte.")

@@ -4,7 +4,12 @@ from collections.abc import Mapping, Sequence
 from datetime import date
 from typing import Any, cast
 
-from app.association.organisation.domain import Letterhead, in_text, letterhead, whose
+from app.association.organisation.domain import (
+    Letterhead,
+    build_letterhead,
+    format_genitive,
+    format_mid_sentence,
+)
 from app.documents.word import Value, parse_prose, parse_prose_lines
 from app.kernel.text.swedish import capfirst, format_day, join_words
 from app.meetings.agenda.domain import StandingPart
@@ -20,9 +25,12 @@ def minutes_context(facts: MinutesFacts, association: Letterhead) -> Context:
     """Build the context of the minutes, which is frozen with them and shown on their page."""
     people = roster.roster(facts)
     wanted = freezing.signers(facts)
-    meeting = f"{whose(in_text(facts.body_name))} sammanträde den {facts.hours.dates_in_words}"
+    meeting = (
+        f"{format_genitive(format_mid_sentence(facts.body_name))} sammanträde den "
+        f"{facts.hours.dates_in_words}"
+    )
     return {
-        "forbund": letterhead(association),
+        "forbund": build_letterhead(association),
         "dokumenttyp": "Protokoll",
         "organ": facts.body_name,
         "datum": facts.held_on.isoformat(),

@@ -18,7 +18,7 @@ from app.association.organisation.models import Body, MemberOrganisation
 from app.association.register import queries as register_queries
 from app.association.register import services as register
 from app.association.register.domain.rulings import MatterRuling
-from app.association.register.exchange import BODY, CASES, FILES, MEMBER, PEOPLE, twice
+from app.association.register.exchange import BODY, CASES, FILES, MEMBER, PEOPLE, check_duplicates
 from app.association.register.models import Case
 from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Actor
@@ -380,7 +380,7 @@ def _ballots(document: Json) -> Iterator[JsonProblem]:
 
 def _versions(document: Json) -> Iterator[JsonProblem]:
     numbers = [(version["paragraph"], version["number"]) for version in document["versions"]]
-    yield from twice("$.versions[{}].number", numbers, "versionen")
+    yield from check_duplicates("$.versions[{}].number", numbers, "versionen")
     for place, version in enumerate(document["versions"]):
         path = f"$.versions[{place}]"
         if (version["voided_at"] is None) != (version["void_reason"] == ""):

@@ -149,7 +149,10 @@ def _name_minutes(version: MinutesVersion) -> str:
 
 
 def _name_meeting(meeting: Meeting) -> str:
-    return f"sammanträdet den {ui.long_date(meeting.day)} ({domain.spoken(meeting.body.name)})"
+    return (
+        f"sammanträdet den {ui.long_date(meeting.day)} "
+        f"({domain.strip_abbreviation(meeting.body.name)})"
+    )
 
 
 def _build_editor_url(meeting: Meeting) -> str:

@@ -11,7 +11,7 @@ from itertools import groupby
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar
 from urllib.parse import urlsplit
 
-from app.association.accounts.domain import assurance_words, same_person
+from app.association.accounts.domain import describe_assurance, matches_certified_name
 from app.kernel.core.clock import STOCKHOLM
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import join_words
@@ -68,7 +68,7 @@ def how_signed(given: Attestation) -> str:
     if given.method is not AttestationMethod.IN_TOOL:
         return told
     at = given.registered_at.astimezone(STOCKHOLM).strftime("kl. %H.%M")
-    return ", ".join(filter(None, (f"{told} {at}", assurance_words(given.assurance))))
+    return ", ".join(filter(None, (f"{told} {at}", describe_assurance(given.assurance))))
 
 
 def initials(name: str) -> str:
@@ -269,7 +269,7 @@ def refuse_faulty(checked: Checked, *, wanted: str, service: str) -> None:
         raise DomainError("signing.expired", name=checked.name)
     if not checked.trusted:
         raise DomainError("signing.untrusted", name=checked.name)
-    if not same_person(wanted, checked.name):
+    if not matches_certified_name(wanted, checked.name):
         raise DomainError("signing.other_person", found=checked.name, wanted=wanted)
 
 

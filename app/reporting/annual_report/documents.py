@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date
 
-from app.association.accounts.domain import assurance_words
+from app.association.accounts.domain import describe_assurance
 from app.funding.figures.domain.exhibits import DocumentSigner, WholeDocument
 from app.kernel.text.swedish import capfirst
 from app.reporting.annual_report import domain
@@ -97,6 +97,8 @@ def how(one: YearSignature) -> str:
     if one.way is SignatureAnswer.EXCUSED:
         return f"Skriver inte under: {one.how}"
     way = (
-        "på papper" if one.way is SignatureAnswer.PAPER else f"digitalt {assurance_words(one.how)}"
+        "på papper"
+        if one.way is SignatureAnswer.PAPER
+        else f"digitalt {describe_assurance(one.how)}"
     )
     return f"Skrev under {one.signed_on.isoformat()} {way}"

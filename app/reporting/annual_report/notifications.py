@@ -8,9 +8,9 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.accounts.services.entry_links import issue_link, issue_link_by_address
-from app.association.organisation.queries import get_association, seats_at
-from app.association.organisation.services import name_of
-from app.association.reminders.services import Awaited, ReminderLetter
+from app.association.organisation.queries import get_association, list_seats_on
+from app.association.organisation.services import get_association_name
+from app.association.reminders.services import Awaited, ReminderEmail
 from app.kernel.database import db
 from app.kernel.mail.templating import Email, render_email, render_text
 from app.kernel.text.swedish import join_words
@@ -24,11 +24,11 @@ _DAYS_TO_ANSWER = timedelta(days=90)  # a fullmäktige meets seldom, and not in 
 
 def build_signature_request(
     session: Session, document: YearDocument, signers: Iterable[Signatory]
-) -> ReminderLetter:
+) -> ReminderEmail:
     """Also issues a personal link for each signer who has no account yet."""
     people = [accounts.person(session, signer.person_id) for signer in signers]
     target = f"{document.path}/skriv-under"
-    return ReminderLetter(
+    return ReminderEmail(
         [(person.name, person.email) for person in people],
         render_email("reporting/annual_report/email/signature_request.txt", document=document),
         personal={
@@ -42,7 +42,7 @@ def build_signature_request(
 
 def build_paper_signature_notice(
     session: Session, document: YearDocument, signers: Iterable[Signatory], day: date, by: str
-) -> ReminderLetter:
+) -> ReminderEmail:
     people = [accounts.person(session, signer.person_id) for signer in signers]
     email = render_email(
         "reporting/annual_report/email/signed_on_paper.txt",
@@ -50,15 +50,15 @@ def build_paper_signature_notice(
         signed_on=day,
         registrar=by,
     )
-    return ReminderLetter([(person.name, person.email) for person in people], email)
+    return ReminderEmail([(person.name, person.email) for person in people], email)
 
 
 def build_new_version_notice(
     session: Session, document: YearDocument, body_id: int, held_on: date
-) -> ReminderLetter:
+) -> ReminderEmail:
     """For a board that was summoned with an earlier version of the document."""
-    seats = seats_at(session, body_id=body_id, day=held_on)
-    return ReminderLetter(
+    seats = list_seats_on(session, body_id=body_id, day=held_on)
+    return ReminderEmail(
         [(seat.name, accounts.person(session, seat.person_id).email) for seat in seats],
         render_email(
             "reporting/annual_report/email/new_version.txt", document=document, held_on=held_on
@@ -89,7 +89,7 @@ def render_cover_note(
     title = f"Rättad {document.title.lower()}" if document.replaces else document.title
     return render_email(
         "reporting/annual_report/email/cover_note.txt",
-        association=name_of(session),
+        association=get_association_name(session),
         document=document,
         title=format_title_with_audits(document, title),
         kind=domain.THE_KIND[document.kind],
@@ -117,7 +117,7 @@ def _render_discharge_request(session: Session, document: YearDocument) -> str:
     )
 
 
-def build_correction_notice(document: YearDocument, explanation: str) -> ReminderLetter:
+def build_correction_notice(document: YearDocument, explanation: str) -> ReminderEmail:
     """For those who were sent the document before its correction began."""
     email = render_email(
         "reporting/annual_report/email/correction.txt",
@@ -126,7 +126,7 @@ def build_correction_notice(document: YearDocument, explanation: str) -> Reminde
         is_annual=document.kind is PaperKind.ANNUAL,
         explanation=explanation,
     )
-    return ReminderLetter([(sending.name, sending.address) for sending in document.sendings], email)
+    return ReminderEmail([(sending.name, sending.address) for sending in document.sendings], email)
 
 
 def list_awaited(session: Session, _today: date) -> list[Awaited]:
@@ -179,11 +179,11 @@ def _await_discharge(session: Session, document: YearDocument, sending: YearSend
 
 def _build_discharge_reminder(
     session: Session, document: YearDocument, sending: YearSending, _today: date
-) -> ReminderLetter:
+) -> ReminderEmail:
     email = render_email(
         "reporting/annual_report/email/discharge_reminder.txt",
         year=document.year,
         sent_on=sending.sent_on,
         discharge_request=_render_discharge_request(session, document),
     )
-    return ReminderLetter([(sending.name, sending.address)], email)
+    return ReminderEmail([(sending.name, sending.address)], email)

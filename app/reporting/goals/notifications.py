@@ -6,7 +6,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.services.entry_links import issue_link
 from app.association.organisation import queries as organisation
-from app.association.reminders.services import ReminderLetter, queue_letter
+from app.association.reminders.services import ReminderEmail, queue_reminder_email
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.mail.templating import render_email
@@ -30,7 +30,7 @@ def queue_review_request(
         for seat in readers
     }
     people = [(seat.name, seat.email) for seat in readers]
-    queue_letter(session, ReminderLetter(people, email, links), example)
+    queue_reminder_email(session, ReminderEmail(people, email, links), example)
 
 
 def queue_example_returned(session: Session, actor: Actor, example: GoodExample) -> None:
@@ -41,8 +41,8 @@ def queue_example_returned(session: Session, actor: Actor, example: GoodExample)
         year=example.year,
         path=_build_path(example),
     )
-    seats = organisation.office_at(session, clock.today())
+    seats = organisation.list_office_seats(session, clock.today())
     writers = [
         (seat.name, seat.email) for seat in seats if seat.person_id in example.access.writers
     ]
-    queue_letter(session, ReminderLetter(writers, email), example)
+    queue_reminder_email(session, ReminderEmail(writers, email), example)

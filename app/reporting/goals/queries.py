@@ -42,7 +42,7 @@ from app.reporting.surveys.domain import catalogue
 
 def places(session: Session) -> list[str]:
     """Return the place names of the association's kommuner."""
-    members = organisation.members(session)
+    members = organisation.list_members(session)
     own = (one for one in members if one.party_type is PartyType.MUNICIPALITY)
     return [equivalents.place_of(one.name) for one in own]
 
@@ -93,7 +93,7 @@ class Sources:
 
     def __init__(self, session: Session, plan: GoalYear, as_of: date | None = None) -> None:
         self.session, self.plan, self.year, self.as_of = session, plan, plan.year, as_of
-        self.least = organisation.charter(session).smallest_group
+        self.least = organisation.get_charter(session).smallest_group
         self.runs = self.year >= clock.today().year or as_of is not None
 
     @cached_property
@@ -428,11 +428,11 @@ def _select_waiting_examples() -> db.Statement:
 def readers(session: Session, found: GoodExample, *, chair: bool) -> list[organisation.SeatRow]:
     """List the chairs, or else the office staff, who did not write the example."""
     if chair:
-        board = organisation.board(session)
-        seats = organisation.seats_at(session, body_id=board.id, day=clock.today())
+        board = organisation.get_board(session)
+        seats = organisation.list_seats_on(session, body_id=board.id, day=clock.today())
         seats = [seat for seat in seats if seat.role in CHAIRS]
     else:
-        seats = organisation.office_at(session, clock.today())
+        seats = organisation.list_office_seats(session, clock.today())
     return [seat for seat in seats if seat.person_id not in found.access.writers]
 
 

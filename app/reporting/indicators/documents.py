@@ -139,7 +139,7 @@ def _initiative(
             f" Förbundet har beviljat {format_kronor(of_year)} för {year} och {whole} sammanlagt."
         )
     # Use exactly the figures of the initiative's public page: two periods could be subtracted.
-    least = organisation.charter(session).smallest_group
+    least = organisation.get_charter(session).smallest_group
     results = reports.openly(session, own, least=least)
     reported = (
         _reported(initiative.id, results)

@@ -5,7 +5,7 @@ from datetime import date
 from itertools import groupby
 from typing import Any
 
-from app.association.organisation.domain import Letterhead, letterhead
+from app.association.organisation.domain import Letterhead, build_letterhead
 from app.kernel.text.table_writer import Row
 from app.reporting.surveys.domain import AskedQuestion, Group, pasting
 from app.reporting.surveys.domain.wording import GENDER_ANSWERS, WORDS, Voice
@@ -50,7 +50,7 @@ def form_context(
         asked.insert(0, (_worded(WORDS["gender"], say), "", tuple(GENDER_ANSWERS.values())))
     told = [_worded(WORDS[name], say) for name in ("nameless", "free", "paper")]
     return {
-        "forbund": letterhead(association),
+        "forbund": build_letterhead(association),
         "dokumenttyp": "Enkät",
         "organ": say.mask(group.name),
         "datum": today.isoformat(),

@@ -50,7 +50,7 @@ _WEEK = timedelta(days=7)
 def index() -> ViewResponse:
     """Show today's meeting, what the person has to do by when, and what others have done."""
     session, actor, day = db.session(), require_actor(), clock.today()
-    uses_meetings = Feature.MEETINGS not in organisation.hidden_features(session)
+    uses_meetings = Feature.MEETINGS not in organisation.get_hidden_features(session)
     meetings = queries.coming_meetings(session, actor, day) if uses_meetings else []
     today = [one for one in meetings if one.held_on <= day]
     meetings = meetings[len(today) :]
@@ -93,17 +93,17 @@ def index() -> ViewResponse:
         everything=everything,
         follows=actor.may(domain.FOLLOW_OTHERS),
         seated=bool(actor.seats),
-        term="" if actor.seats else organisation.term_words(session, actor.person_id, day),
+        term="" if actor.seats else organisation.describe_term_gap(session, actor.person_id, day),
     )
 
 
 def _first_steps(session: Session) -> list[dict[str, Any]]:
     """List a new association's setup steps, until all are done or dismissed."""
-    head = organisation.page_head(session)
+    head = organisation.find_page_head(session)
     if head is None or not head.shows_first_steps:
         return []
     progress = queries.read_progress(session, clock.today())
-    board = url_for("association.newcomer", body_id=organisation.board(session).id)
+    board = url_for("association.newcomer", body_id=organisation.get_board(session).id)
     steps = [
         (
             "Importera styrelsen, protokollen och diariet",
@@ -252,7 +252,7 @@ def _page_of_tasks(
 def _happenings(limit: int) -> tuple[datetime | None, list[domain.Happening]]:
     """Return the user's previous login time and other users' actions since then."""
     session, actor = db.session(), require_actor()
-    since = accounts.previous_login(session, actor.user_id)
+    since = accounts.find_previous_login_time(session, actor.user_id)
     rows = queries.happenings(session, actor, since or clock.now() - _WEEK)
     return since, domain.once(rows, limit=limit)
 
@@ -284,7 +284,7 @@ def _looks_after() -> bool:
 
 def _tasks() -> list[Task]:
     session, actor, today = db.session(), require_actor(), clock.today()
-    subscribers = filter_shown(tasks, organisation.hidden_features(session))
+    subscribers = filter_shown(tasks, organisation.get_hidden_features(session))
     answers = [list_tasks(session, actor, today) for list_tasks in subscribers]
     return sort_tasks([task for answer in answers for task in answer])
 

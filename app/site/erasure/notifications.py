@@ -14,8 +14,8 @@ from app.site.erasure.domain import Ground, GroundKind
 
 def list_recipients(session: Session) -> dict[str, str]:
     """Return {address: name} of the board's chair, or of the vice chairs if the chair has none."""
-    seats = organisation.seats_at(
-        session, body_id=organisation.board(session).id, day=clock.today()
+    seats = organisation.list_seats_on(
+        session, body_id=organisation.get_board(session).id, day=clock.today()
     )
     for role in (Role.CHAIR, Role.VICE_CHAIR):
         if names := {seat.email: seat.name for seat in seats if seat.role is role and seat.email}:

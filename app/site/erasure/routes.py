@@ -38,7 +38,7 @@ def index() -> ViewResponse:
 def record(case_id: int, serial: int) -> ViewResponse:
     """Erase a record with its files."""
     session = db.session()
-    row = register.record(session, case_id=case_id, serial=serial)
+    row = register.get_record(session, case_id=case_id, serial=serial)
     if row.erased_at is not None:
         return _back_to_case(case_id, f"Handling {row.number} är redan gallrad.")
     return _erasure_page(queries.plan_record_erasure(session, row))
@@ -49,7 +49,7 @@ def record(case_id: int, serial: int) -> ViewResponse:
 def file(case_id: int, file_version_id: int) -> ViewResponse:
     """Erase one file of a case."""
     session = db.session()
-    plan = queries.plan_file_erasure(session, register.case(session, case_id), file_version_id)
+    plan = queries.plan_file_erasure(session, register.get_case(session, case_id), file_version_id)
     if plan.files[0].is_erased:
         return _back_to_case(case_id, f"Fil {file_version_id} är redan gallrad.")
     return _erasure_page(plan)
@@ -59,7 +59,7 @@ def file(case_id: int, file_version_id: int) -> ViewResponse:
 @requires(ERASE_RECORDS)
 def wording(case_id: int) -> ViewResponse:
     """Erase a case's earlier headings and counterparts from the log."""
-    return _erasure_page(queries.plan_wording_erasure(register.case(db.session(), case_id)))
+    return _erasure_page(queries.plan_wording_erasure(register.get_case(db.session(), case_id)))
 
 
 def _erasure_page(plan: queries.Plan) -> ViewResponse:
@@ -77,7 +77,7 @@ def _erasure_page(plan: queries.Plan) -> ViewResponse:
         plan=plan,
         preview=preview.build_preview(session, plan),
         recipients=list(notifications.list_recipients(session).values()),
-        has=accounts.second_factors(session, actor.user_id),
+        has=accounts.load_second_factors(session, actor.user_id),
     )
 
 

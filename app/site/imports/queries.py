@@ -27,12 +27,12 @@ def context(session: Session) -> Context:
     found = organisation.find_association(session)
     if found is None:
         return Context()
-    bodies, charter = organisation.bodies(session), organisation.charter(session)
+    bodies, charter = organisation.list_bodies(session), organisation.get_charter(session)
     return Context(
         association=found.name,
-        board=organisation.board(session).name,
+        board=organisation.get_board(session).name,
         bodies=tuple(body.name for body in bodies),
-        members=tuple(member.name for member in organisation.members(session)),
+        members=tuple(member.name for member in organisation.list_members(session)),
         today=clock.today(),
         groups=tuple(b.name for b in bodies if b.kind is BodyKind.PREPARATORY and not b.ended_on),
         term_starts=charter.term_starts,

@@ -45,7 +45,7 @@ def notice() -> ViewResponse:
     terms = retention.get_terms(session)
     return render_template(
         "site/personal_data/notice.html",
-        charter=organisation.charter(session),
+        charter=organisation.get_charter(session),
         kinds=[(kind, word_term(kind, terms)) for kind in KINDS],
     )
 
@@ -66,7 +66,7 @@ def own_file() -> Response:
 
 def _own() -> list[Told]:
     session = db.session()
-    person = accounts.person_entity(session, require_actor().person_id)
+    person = accounts.get_person_entity(session, require_actor().person_id)
     return queries.about(session, person, themselves=True)
 
 

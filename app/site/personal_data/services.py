@@ -2,7 +2,7 @@
 
 from sqlalchemy.orm import Session
 
-from app.association.accounts.queries import person_entity
+from app.association.accounts.queries import get_person_entity
 from app.association.organisation import queries as organisation
 from app.kernel.core.actor import Actor
 from app.kernel.database import audit_log
@@ -19,7 +19,7 @@ def copy_for(session: Session, *, actor: Actor, person_id: int) -> list[Told]:
     Raises:
         NotFound: when there is no such person.
     """
-    person = person_entity(session, person_id)
+    person = get_person_entity(session, person_id)
     told = queries.about(session, person, themselves=False)
     _note(session, actor, person, "copied", f"{_TOOK} {person.name}")
     return told

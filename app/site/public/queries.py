@@ -12,7 +12,7 @@ from sqlalchemy import ColumnElement, Label, and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from app.association.organisation.models import Body, NoticeBoard
-from app.association.register.domain.wording import inside
+from app.association.register.domain.wording import format_as_subclause
 from app.association.register.models import Case, RecordFile
 from app.decisions.notice_board.models import Posting
 from app.decisions.public_minutes.models import PublishedVersion
@@ -67,7 +67,7 @@ class AwardRow(NamedTuple):
             if self.outcome in domain.GRANTED
             else "",
             self.change,
-            "" if self.outcome in domain.GRANTED else inside(self.reasons or ""),
+            "" if self.outcome in domain.GRANTED else format_as_subclause(self.reasons or ""),
         )
 
     @property

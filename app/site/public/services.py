@@ -9,7 +9,7 @@ import secrets
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import fold_email
+from app.association.accounts.domain import normalize_email
 from app.association.accounts.services import quotas
 from app.association.organisation import queries as organisation
 from app.decisions.notice_board import queries as notice_board
@@ -33,13 +33,13 @@ def ask(session: Session, *, email: str, place: str) -> None:
     Raises:
         DomainError: ``decisions.by_mail_off``, ``decisions.asked_too_often``.
     """
-    if not organisation.charter(session).decisions_by_mail:
+    if not organisation.get_charter(session).decisions_by_mail:
         raise DomainError("decisions.by_mail_off")
     now = clock.now()
     since = now - domain.ASKING_WINDOW
     if queries.asked_since(session, since, place=place) >= domain.ASKED_PER_PLACE:
         raise LimitReached("decisions.asked_too_often")
-    folded = fold_email(email)
+    folded = normalize_email(email)
     found = queries.subscription_of(session, folded)
     quotas.spend(session, domain.FOLLOWS_PER_NETWORK, place)
     quotas.spend(session, domain.FOLLOWS_IN_ALL, quotas.EVERYBODY)
@@ -85,7 +85,7 @@ def tidy(session: Session) -> None:
 
     Deletes all of them if the association no longer sends decisions by e-mail.
     """
-    wanted = organisation.charter(session).decisions_by_mail
+    wanted = organisation.get_charter(session).decisions_by_mail
     for one in queries.lapsed(session, clock.now() - domain.ASKING_LASTS if wanted else None):
         session.delete(one)
     _forget_letters(session)

@@ -7,7 +7,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import letterhead
+from app.association.organisation.domain import build_letterhead
 from app.documents.word import parse_prose
 from app.kernel.mail.templating import Email, format_body, render_email
 from app.kernel.text.swedish import format_day, join_words
@@ -80,9 +80,9 @@ def build_decision(
         addresses=(*association.postal_address.splitlines(), association.email),
     )
     return {
-        "forbund": letterhead(association),
+        "forbund": build_letterhead(association),
         "dokumenttyp": "Beslut",
-        "organ": organisation.board(session).name,
+        "organ": organisation.get_board(session).name,
         "datum": decision.decided_on.isoformat(),
         "dnr": request.case.number,
         "rubrik": "Beslut om utlämnande av allmän handling",

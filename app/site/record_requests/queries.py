@@ -86,9 +86,11 @@ def list_approval_ids(
 def list_deciders(session: Session) -> dict[int, str]:
     """Map person id to label for the possible delegates: the office and board members."""
     today = clock.today()
-    board = organisation.seats_at(session, body_id=organisation.board(session).id, day=today)
+    board = organisation.list_seats_on(
+        session, body_id=organisation.get_board(session).id, day=today
+    )
     deciders: dict[int, str] = {}
-    for seat in (*organisation.office_at(session, today), *board):
+    for seat in (*organisation.list_office_seats(session, today), *board):
         deciders.setdefault(seat.person_id, f"{seat.name}, {seat.role_word}")
     return deciders
 
@@ -147,7 +149,7 @@ def search_records(session: Session, request: RecordRequest, text: str) -> Seque
     columns = (Case.number, Case.heading, Record.content, Record.counterpart)
     matches = [
         text_search.contains_any_spelling(session, word, *columns)
-        for word in search_terms.split_query(register.sought(session, text))
+        for word in search_terms.split_query(register.resolve_search_text(session, text))
     ]
     if not matches:
         return []

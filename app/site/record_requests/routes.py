@@ -86,7 +86,7 @@ def show(record_request_id: int) -> ViewResponse:
         record_request=request,
         records=queries.list_records(session, request.id),
         erased_records=queries.list_erased_records(session, request.id),
-        case_records=register.records(session, request.case_id),
+        case_records=register.list_records(session, request.case_id),
         emails=[(message, outbox.get_status(message)) for message in messages],
         entries=audit_log.list_entries(session, request.case),
         search=search,

@@ -23,7 +23,7 @@ def _build_document(title: str, subtitle: str, state: str, *chapters: Chapter) -
 
 
 def _describe_elsewhere(session: Session) -> Chapter:
-    text = organisation.charter(session).records_kept_elsewhere
+    text = organisation.get_charter(session).records_kept_elsewhere
     return Chapter("Handlingar utanför Klubba", (text or _MISSING,))
 
 
@@ -34,7 +34,7 @@ def _describe_contact(session: Session) -> str:
 
 
 def build_plan(session: Session) -> WholeDocument:
-    terms, charter = queries.get_terms(session), organisation.charter(session)
+    terms, charter = queries.get_terms(session), organisation.get_charter(session)
     rows = [(kind.name, *domain.word_plan_line(kind, terms)) for kind in KINDS]
     effects = [(kind.name, kind.disposal.effect) for kind in KINDS if kind.disposal]
     return _build_document(
@@ -70,8 +70,8 @@ def build_plan(session: Session) -> WholeDocument:
 
 
 def build_description(session: Session) -> WholeDocument:
-    terms, charter = queries.get_terms(session), organisation.charter(session)
-    members = ", ".join(member.name for member in organisation.members(session, clock.today()))
+    terms, charter = queries.get_terms(session), organisation.get_charter(session)
+    members = ", ".join(member.name for member in organisation.list_members(session, clock.today()))
     rows = [(kind.name, kind.purpose, domain.word_term(kind, terms)) for kind in KINDS]
     on_web = " Diariet finns också på förbundets webbplats." if charter.register_on_web else ""
     return _build_document(
@@ -118,7 +118,7 @@ def build_description(session: Session) -> WholeDocument:
 
 
 def build_processing_record(session: Session) -> WholeDocument:
-    terms, charter = queries.get_terms(session), organisation.charter(session)
+    terms, charter = queries.get_terms(session), organisation.get_charter(session)
     columns = ("Uppgift", "Beskrivning")
     parties = (
         ("Ansvarig", _describe_contact(session)),

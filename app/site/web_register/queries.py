@@ -56,7 +56,7 @@ def _select_rows(*, first: date, last: date) -> db.Statement:
 
 
 def list_member_names(session: Session) -> frozenset[str]:
-    return frozenset(member.name for member in organisation.members(session))
+    return frozenset(member.name for member in organisation.list_members(session))
 
 
 def list_public_rows(session: Session, year: int) -> list[PublicRow]:

@@ -37,7 +37,7 @@ def _choose_year(year: int | None) -> tuple[int, list[int]]:
 def show(year: int | None = None) -> Response:
     """Show the public register for a year."""
     session = db.session()
-    if not organisation.charter(session).register_on_web:
+    if not organisation.get_charter(session).register_on_web:
         abort(404)
     year, years = _choose_year(year)
     page = render_template(
@@ -80,7 +80,7 @@ def review(year: int | None = None) -> ViewResponse:
         "site/web_register/review.html",
         year=year,
         tabs=year_tabs(years, year, "web_register.review"),
-        is_on=organisation.charter(session).register_on_web,
+        is_on=organisation.get_charter(session).register_on_web,
         notes=notes,
         withheld=list(withheld.values()),
     )

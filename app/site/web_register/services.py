@@ -21,7 +21,7 @@ def choose_public_records(
         for row in queries.list_rows(session, year)
         if not row.obstacle and row.is_public != (row.id in record_ids)
     ]
-    for record in register.records_among(session, changed_ids):
+    for record in register.list_records_by_ids(session, changed_ids):
         record.is_public = not record.is_public
         action, verb = ("show", "visade") if record.is_public else ("hide", "dolde")
         sentence = f"{verb} handling {record.number} i det publika diariet"

@@ -42,10 +42,10 @@ def test_the_chair_binds_logs_in_and_signs(app, open_house, oidc_process, clock)
     # The provider is at 127.0.0.1, so this is another site, as SameSite counts.
     house.address = house.address.replace("127.0.0.1", "localhost")
     with app.app_context(), db.new_transaction() as session:
-        user = queries.user_by_email(session, CHAIR)
+        user = queries.find_user_by_email(session, CHAIR)
         user.password_hash = None
         link = services.invite(session, actor=None, person_id=user.person_id, email=CHAIR)
-        other = queries.user_by_email(session, DIRECTOR)
+        other = queries.find_user_by_email(session, DIRECTOR)
         other_link = services.invite(session, actor=None, person_id=other.person_id, email=DIRECTOR)
     with configured(app, oidc_process, base_url=house.address):
         oidc_process.set_scene(sub="bo", name="Bosse Almkvist")

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from playwright.sync_api import expect
 
-from app.association.accounts.queries import user_by_email
+from app.association.accounts.queries import find_user_by_email
 from app.devtools.seed_applications import answers_for
 from app.funding.agreements import services
 from app.funding.agreements.domain import SignedBy
@@ -26,7 +26,9 @@ SAME = re.compile(r"480\s000\skr \(oförändrat\)")
 
 def with_an_initiative(session):
     acts.association_only(session)
-    helena, fatima = (user_by_email(session, f"{k}@klubba.example") for k in ("helena", "fatima"))
+    helena, fatima = (
+        find_user_by_email(session, f"{k}@klubba.example") for k in ("helena", "fatima")
+    )
     granted = create_application(
         session, applicant=fatima.person, state=ApplicationState.DECIDED, answers=answers_for(SEED)
     )

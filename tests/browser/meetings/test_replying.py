@@ -14,7 +14,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
-from app.association.organisation.queries import charter
+from app.association.organisation.queries import get_charter
 from app.association.organisation.services import change_settings
 from app.meetings.agenda import queries
 from app.meetings.agenda.services import by_link, replying
@@ -114,7 +114,7 @@ def test_a_link_that_leads_nowhere_is_readable(address: str, open_page: Any, axe
 
 def board_without_logins(session: Session) -> None:
     world = create_world(session)
-    allowed = replace(charter(session), papers_by_link=True)
+    allowed = replace(get_charter(session), papers_by_link=True)
     change_settings(session, actor=None, charter=allowed)
     make.send_summons(session, world, make.create_seed_meeting(session, world))
 

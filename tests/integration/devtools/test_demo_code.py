@@ -5,7 +5,7 @@ from __future__ import annotations
 from flask import Flask
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import code_counter
+from app.association.accounts.domain import compute_totp_counter
 from app.association.accounts.services import strong
 from app.association.organisation.models import Association
 from app.devtools.demo.people import NAME
@@ -26,4 +26,6 @@ def test_the_code_of_the_moment_is_printed_in_the_demonstration_only(
     db_session.get_one(Association, 1).name = NAME
     db_session.commit()
     printed = app.test_cli_runner().invoke(args=["demo-code"])
-    assert printed.output.strip() == strong.code_at(APP_SECRET, code_counter(kernel_clock.now()))
+    assert printed.output.strip() == strong.compute_totp_code(
+        APP_SECRET, compute_totp_counter(kernel_clock.now())
+    )

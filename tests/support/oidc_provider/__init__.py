@@ -170,4 +170,4 @@ def bind(session, user, subject="asa", provider_id="eid"):
     from app.association.accounts.services.providers import get_client
 
     provider, identity = get_client(provider_id).provider, Identity(subject, user.person.name, True)
-    return identities.bind(session, user, provider, identity, AttemptPurpose.ACCOUNT)
+    return identities.bind_identity(session, user, provider, identity, AttemptPurpose.ACCOUNT)

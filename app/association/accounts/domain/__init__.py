@@ -14,10 +14,10 @@ from app.kernel.core.limits import DAY, HOUR, Limit
 
 ABSOLUTE_LIFE = timedelta(days=14)
 IDLE_LIFE = timedelta(hours=8)
-SEEN_EVERY = timedelta(minutes=10)  # a session's last use is written at most this often
+LAST_SEEN_INTERVAL = timedelta(minutes=10)  # a session's last use is written at most this often
 INVITATION_LIFE = timedelta(days=14)
 NEW_PASSWORD_LIFE = timedelta(hours=24)  # a link that anybody may ask for
-BETWEEN_LINKS = timedelta(minutes=10)  # keeps a third party from flooding a mailbox
+MIN_LINK_INTERVAL = timedelta(minutes=10)  # keeps a third party from flooding a mailbox
 RESETS_PER_NETWORK = Limit(
     "reset", 20, HOUR, "För många nya lösenord har begärts från ditt nätverk."
 )
@@ -167,14 +167,14 @@ SENTENCES = {
 
 
 # How a person authenticated, as stored with their signature.
-_SHOWN_BY = {
+_METHOD_LABELS = {
     "password": "med lösenordet angivet på nytt",
     "password_totp": "med lösenord och engångskod",
     "login_totp": "med lösenord vid inloggningen och engångskod",
     "password_passkey": "med lösenord och passnyckel",
     "eid": "bekräftat med e-legitimation",
 }
-_HELPED = {
+_INTERVENTION_LABELS = {
     "accounts.reset_second_factor": "tvåstegsinloggningen återställdes",
     "accounts.change_address": "adressen att logga in med byttes",
     "accounts.invite_again": "en länk till ett nytt lösenord skickades",
@@ -182,37 +182,48 @@ _HELPED = {
     "accounts.unbind_identity": "en extern inloggning togs bort",
     "accounts.invite": "kontot lämnades ut",
 }
-_HELPED_WITHOUT_PASSWORD = _HELPED | {"accounts.invite_again": "en ny inbjudan skickades"}
-HELP_OR_INVITATION = tuple(_HELPED)  # where two must act, it matters who gave the second a login
-HELP_ACTIONS = tuple(one for one in _HELPED if one != "accounts.invite")
-HELP_TOLD = timedelta(days=365)  # after what others did to a login, its signatures say so
+_INTERVENTION_LABELS_WITHOUT_PASSWORD = _INTERVENTION_LABELS | {
+    "accounts.invite_again": "en ny inbjudan skickades"
+}
+INTERVENTION_OR_INVITE_ACTIONS = tuple(
+    _INTERVENTION_LABELS
+)  # where two must act, it matters who gave the second a login
+INTERVENTION_ACTIONS = tuple(
+    action for action in _INTERVENTION_LABELS if action != "accounts.invite"
+)
+INTERVENTION_NOTICE_PERIOD = timedelta(
+    days=365
+)  # after what others did to a login, its signatures say so
 
 
-def assurance(
-    how: str, helped: Iterable[tuple[str, date, str]], *, by_password: bool = True
+def build_assurance(
+    method: str, interventions: Iterable[tuple[str, date, str]], *, by_password: bool = True
 ) -> str:
     """Build the assurance stored with a signature: the method and others' interventions.
 
     ``interventions`` holds (action, day, by whom) for what others did to the login.
     """
-    wording = _HELPED if by_password else _HELPED_WITHOUT_PASSWORD
-    notes = [f"{wording[action]} {day.isoformat()} av {who}" for action, day, who in helped]
-    return "; ".join([how, *notes])
+    wording = _INTERVENTION_LABELS if by_password else _INTERVENTION_LABELS_WITHOUT_PASSWORD
+    notes = [
+        f"{wording[action]} {day.isoformat()} av {actor_name}"
+        for action, day, actor_name in interventions
+    ]
+    return "; ".join([method, *notes])
 
 
-def assurance_words(kept: str) -> str:
+def describe_assurance(assurance: str) -> str:
     """Describe a stored assurance in Swedish, e.g. "med lösenord och engångskod (…)"."""
-    how, *told = kept.split("; ")
-    words = _SHOWN_BY.get(how, "")
-    return f"{words} ({', '.join(told)})" if told else words
+    method, *notes = assurance.split("; ")
+    method_label = _METHOD_LABELS.get(method, "")
+    return f"{method_label} ({', '.join(notes)})" if notes else method_label
 
 
-def code_counter(moment: datetime) -> int:
+def compute_totp_counter(moment: datetime) -> int:
     """Return the number of 30-second steps from 1970 to a moment (RFC 6238)."""
     return int(moment.timestamp()) // CODE_STEP
 
 
-def clean_code(text: str) -> str:
+def normalize_code(text: str) -> str:
     """Lower-case a one-time code and strip its spaces and hyphens."""
     return re.sub(r"[\s\-–]+", "", text).lower()
 
@@ -222,19 +233,19 @@ def is_app_code(text: str) -> bool:
     return len(text) == CODE_DIGITS and text.isascii() and text.isdigit()
 
 
-def in_groups(text: str, between: str = " ") -> str:
+def format_in_groups(text: str, separator: str = " ") -> str:
     """Return "ABCD EFGH" for "ABCDEFGH", so that it can be read and typed."""
-    return between.join(text[start : start + 4] for start in range(0, len(text), 4))
+    return separator.join(text[start : start + 4] for start in range(0, len(text), 4))
 
 
-def key_address(secret: str, *, issuer: str, email: str) -> str:
+def build_otpauth_uri(secret: str, *, issuer: str, email: str) -> str:
     """Build the otpauth URI for an authenticator app's QR code; ``secret`` is base32."""
-    values = {"secret": secret, "issuer": issuer, "digits": CODE_DIGITS, "period": CODE_STEP}
+    params = {"secret": secret, "issuer": issuer, "digits": CODE_DIGITS, "period": CODE_STEP}
     label = quote(f"{issuer}:{email}")
-    return f"otpauth://totp/{label}?{urlencode(values, quote_via=quote)}"
+    return f"otpauth://totp/{label}?{urlencode(params, quote_via=quote)}"
 
 
-def challenge_of(nonce: bytes, bound_to: str) -> bytes:
+def compute_challenge(nonce: bytes, bound_to: str) -> bytes:
     """Hash a nonce and a document's hash into the challenge a passkey signs (rule ATT).
 
     ``bound_to`` is the SHA-256 in hex of the document, or empty. An assertion for one document
@@ -243,7 +254,7 @@ def challenge_of(nonce: bytes, bound_to: str) -> bytes:
     return hashlib.sha256(nonce + bound_to.encode()).digest()
 
 
-def second_factor_needed(rule: LoginFactor, *, enrolled: bool) -> bool:
+def needs_second_factor(rule: LoginFactor, *, enrolled: bool) -> bool:
     """Say whether a login goes on to the second step."""
     return enrolled and rule is not LoginFactor.NEVER
 
@@ -256,48 +267,58 @@ def must_enrol(rule: LoginFactor, *, enrolled: bool, office: bool) -> bool:
 # Each letter of the Swedish alphabet gets one sign out of 7–9 and a–z, so that the key sorts the
 # same under every collation of every database; 0 ends a name, 1 stands for space and hyphen.
 _ALPHABET = "abcdefghijklmnopqrstuvwxyzåäö"
-_SIGNS = "789abcdefghijklmnopqrstuvwxyz"
-_ORDER = dict(zip(_ALPHABET, _SIGNS, strict=True)) | {" ": "1", "-": "1"}
-_LIKE = {"æ": "ä", "ø": "ö", "ü": "y", "ß": "ss", "đ": "d", "ð": "d", "þ": "th", "ł": "l", "œ": "ö"}
+_SORT_CHARS = "789abcdefghijklmnopqrstuvwxyz"
+_ORDER = dict(zip(_ALPHABET, _SORT_CHARS, strict=True)) | {" ": "1", "-": "1"}
+_EQUIVALENT_LETTERS = {
+    "æ": "ä",
+    "ø": "ö",
+    "ü": "y",
+    "ß": "ss",
+    "đ": "d",
+    "ð": "d",
+    "þ": "th",
+    "ł": "l",
+    "œ": "ö",
+}
 
 
 def sort_key(family_name: str, given_name: str = "") -> str:
     """Return a key that sorts by Swedish alphabet: å, ä, ö last, é as e, v and w apart."""
-    return f"{_key(family_name)}0{_key(given_name)}"
+    return f"{_encode_name(family_name)}0{_encode_name(given_name)}"
 
 
-def _key(name: str) -> str:
+def _encode_name(name: str) -> str:
     composed = unicodedata.normalize("NFC", " ".join(name.casefold().split()))
-    return "".join(_sign(letter) for letter in composed)
+    return "".join(_encode_letter(letter) for letter in composed)
 
 
-def _sign(letter: str) -> str:
+def _encode_letter(letter: str) -> str:
     if letter.isdigit() and letter.isascii():
         return f"2{letter}"
     if letter in _ORDER:
         return _ORDER[letter]
-    plain = _LIKE.get(letter) or unicodedata.normalize("NFKD", letter)
+    plain = _EQUIVALENT_LETTERS.get(letter) or unicodedata.normalize("NFKD", letter)
     return "".join(_ORDER.get(part, "") for part in plain)
 
 
-def same_person(name: str, certified: str) -> bool:
+def matches_certified_name(name: str, certified: str) -> bool:
     """Check that a certificate's name matches the person named in the minutes (rule ATT).
 
     A certificate holds every given name: all words of the shorter name must appear in the longer
     one, in order, including the first and the last.
     """
-    wanted, found = _split_name(name), _split_name(certified)
-    if not wanted or not found or wanted[-1] != found[-1]:
+    name_words, certified_words = _split_name(name), _split_name(certified)
+    if not name_words or not certified_words or name_words[-1] != certified_words[-1]:
         return False
-    rest = iter(found)
-    return all(word in rest for word in wanted)
+    remaining_words = iter(certified_words)
+    return all(word in remaining_words for word in name_words)
 
 
 def _split_name(name: str) -> list[str]:
     return re.findall(r"[\w'-]+", unicodedata.normalize("NFC", name).casefold())
 
 
-def fold_email(email: str) -> str:
+def normalize_email(email: str) -> str:
     """Return the address as it is compared and stored for login."""
     return email.strip().lower()
 
@@ -324,14 +345,14 @@ _PLAIN = str.maketrans("åäö", "aao")
 _LEET = str.maketrans("013457@$!", "oieastasi")
 
 
-def password_weakness(password: str, own_words: Iterable[str] = ()) -> str | None:
+def find_password_weakness(password: str, own_words: Iterable[str] = ()) -> str | None:
     """Return the error code for a weak new password, or None.
 
     ``own_words`` are the person's names and e-mail address, which may not be in it.
     """
     if len(password) < MIN_PASSWORD:
         return "accounts.password_short"
-    if _common(password):
+    if _is_common_password(password):
         return "accounts.password_common"
     lowered = password.casefold()
     parts = {part for word in own_words for part in re.split(r"[\s@.\-]+", word.casefold())}
@@ -340,29 +361,29 @@ def password_weakness(password: str, own_words: Iterable[str] = ()) -> str | Non
     return None
 
 
-def _common(password: str) -> bool:
+def _is_common_password(password: str) -> bool:
     lowered = password.casefold().translate(_PLAIN)
     if len(set(lowered)) < _MIN_DISTINCT or not re.search(r"[^\W\d_]", lowered):
         return True
     inner = re.sub(r"^[\W\d_]+|[\W\d_]+$", "", lowered).translate(_LEET)
     cores = {re.sub(r"[\W\d_]+", "", text) for text in (lowered, inner)}
-    return any(core in _COMMON or _repeated(core) in _COMMON for core in cores)
+    return any(core in _COMMON or _find_repeated_word(core) in _COMMON for core in cores)
 
 
-def _repeated(text: str) -> str:
+def _find_repeated_word(text: str) -> str:
     """Return the word that the text repeats: "sommarsommar" gives "sommar"."""
-    found = re.fullmatch(r"(.+?)\1+", text)
-    return found[1] if found else text
+    match = re.fullmatch(r"(.+?)\1+", text)
+    return match[1] if match else text
 
 
-def local_target(text: str | None, default: str = "/") -> str:
+def sanitize_redirect_url(url: str | None, default: str = "/") -> str:
     """Return the URL if it is a path within this site, otherwise the default."""
-    if not text or not text.startswith("/") or text.startswith(("//", "/\\")):
+    if not url or not url.startswith("/") or url.startswith(("//", "/\\")):
         return default
-    if re.search(r"[\x00-\x20\\]", text):
+    if re.search(r"[\x00-\x20\\]", url):
         return default
-    parts = urlsplit(text)
-    return default if parts.scheme or parts.netloc else text
+    parts = urlsplit(url)
+    return default if parts.scheme or parts.netloc else url
 
 
 _BROWSERS = (
@@ -383,10 +404,12 @@ _MACHINES = (
 )
 
 
-def device_words(user_agent: str) -> str:
+def describe_device(user_agent: str) -> str:
     """Describe a user agent for the session list, e.g. "Firefox på Windows"."""
-    browser = next((word for sign, word in _BROWSERS if sign in user_agent), "Okänd webbläsare")
-    machine = next((word for sign, word in _MACHINES if sign in user_agent), "")
+    browser = next(
+        (label for marker, label in _BROWSERS if marker in user_agent), "Okänd webbläsare"
+    )
+    machine = next((label for marker, label in _MACHINES if marker in user_agent), "")
     return f"{browser} på {machine}" if machine else browser
 
 

@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import Any
 
-from app.association.accounts.domain import challenge_of
+from app.association.accounts.domain import compute_challenge
 from app.association.accounts.domain.providers import Provider
 from app.kernel.core.errors import DomainError
 from app.kernel.core.limits import HOUR, Limit
@@ -53,14 +53,14 @@ class ConfirmationNeeded(Exception):  # noqa: N818 -- an expected outcome, like 
 
 def compute_nonce(salt: str, bound_to: str) -> str:
     """Compute the nonce that ties the provider's ID token to one document."""
-    return challenge_of(bytes.fromhex(salt), bound_to).hex()
+    return compute_challenge(bytes.fromhex(salt), bound_to).hex()
 
 
-def word_statement(statement: str, bound_to: str) -> str:
+def format_signing_statement(statement: str, bound_to: str) -> str:
     return f"{statement}. Kontrollsumman börjar med {bound_to[:_HASH_SHOWN]}."
 
 
-def judge_claims(
+def validate_claims(
     provider: Provider, claims: Mapping[str, Any], *, nonce: str, begun_at: datetime
 ) -> Identity:
     """Validate an ID token's claims and return the identity.

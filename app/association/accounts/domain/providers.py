@@ -53,27 +53,35 @@ def parse_providers(sections: Mapping[str, Any]) -> tuple[Provider, ...]:
     return tuple(
         Provider(
             provider_id,
-            **{name: value.strip() if type(value) is str else value for name, value in row.items()}
-            | {"kind": ProviderKind(row["kind"]), "levels": tuple(row.get("levels", ()))},
+            **{
+                name: value.strip() if type(value) is str else value
+                for name, value in section.items()
+            }
+            | {"kind": ProviderKind(section["kind"]), "levels": tuple(section.get("levels", ()))},
         )
-        for provider_id, row in sections.items()
+        for provider_id, section in sections.items()
     )
 
 
-def list_faults(sections: Mapping[str, Any], *, production: bool) -> list[str]:
+def list_config_errors(sections: Mapping[str, Any], *, production: bool) -> list[str]:
     if not sections:
         return ["Filen anger ingen tjänst. Lägg till en, eller ta bort KLUBBA_LOGIN."]
-    faults: list[str] = []
+    errors: list[str] = []
     issuers: dict[str, str] = {}
-    for provider_id, row in sections.items():
-        if not isinstance(row, dict):
-            faults.append(f"{provider_id} står utanför ett avsnitt. Börja med en rad som [eid].")
+    for provider_id, section in sections.items():
+        if not isinstance(section, dict):
+            errors.append(f"{provider_id} står utanför ett avsnitt. Börja med en rad som [eid].")
             continue
-        own = list(_check_spelling(provider_id, row)) or list(_check_values(row, production))
-        if not own and (other := issuers.setdefault(row["issuer"], provider_id)) != provider_id:
-            own = [f"issuer är samma som i [{other}]. Ange varje tjänst en gång."]
-        faults += [f"[{provider_id}] {fault}" for fault in own]
-    return faults
+        section_errors = list(_check_spelling(provider_id, section)) or list(
+            _check_values(section, production)
+        )
+        if (
+            not section_errors
+            and (first_id := issuers.setdefault(section["issuer"], provider_id)) != provider_id
+        ):
+            section_errors = [f"issuer är samma som i [{first_id}]. Ange varje tjänst en gång."]
+        errors += [f"[{provider_id}] {error}" for error in section_errors]
+    return errors
 
 
 def _check_spelling(provider_id: str, row: Mapping[str, Any]) -> Iterator[str]:
@@ -91,7 +99,7 @@ def _check_spelling(provider_id: str, row: Mapping[str, Any]) -> Iterator[str]:
 
 def _check_values(row: Mapping[str, Any], production: bool) -> Iterator[str]:  # noqa: FBT001
     issuer = row["issuer"].strip()
-    if not is_safe_address(issuer, allow_loopback=not production) or re.search(r"[?#]", issuer):
+    if not is_secure_url(issuer, allow_loopback=not production) or re.search(r"[?#]", issuer):
         yield "issuer ska vara en adress som börjar med https://, utan ? och #."
     elif "/.well-known/" in issuer:
         yield "issuer ska sluta före /.well-known/."
@@ -128,13 +136,13 @@ def _check_entra(row: Mapping[str, Any], issuer: str) -> Iterator[str]:
             yield f'{name} gäller bara kind = "eid". Ta bort raden.'
 
 
-def is_safe_address(address: str, *, allow_loopback: bool) -> bool:
+def is_secure_url(url: str, *, allow_loopback: bool) -> bool:
     """Check that secrets may be sent to a URL: it uses TLS or stays on this machine."""
     try:
-        parts = urlsplit(address)
+        parts = urlsplit(url)
     except ValueError:
         return False
-    if not parts.hostname or not re.fullmatch(r"[!-~]+", address):
+    if not parts.hostname or not re.fullmatch(r"[!-~]+", url):
         return False
     is_loopback = parts.scheme == "http" and parts.hostname in _LOOPBACK
     return parts.scheme == "https" or (allow_loopback and is_loopback)

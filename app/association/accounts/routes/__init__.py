@@ -19,7 +19,7 @@ from sqlalchemy.exc import OperationalError
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries, services
-from app.association.accounts.domain import SEEN_EVERY, KnownBrowser, local_target
+from app.association.accounts.domain import LAST_SEEN_INTERVAL, KnownBrowser, sanitize_redirect_url
 from app.association.accounts.forms import InvitationForm, LoginForm, SecondStepForm
 from app.association.accounts.services import sessions
 from app.association.organisation import queries as organisation
@@ -33,42 +33,46 @@ from app.kernel.http.web import ViewResponse, redirect_to
 
 _COOKIE = "klubba-webblasare"
 _YEAR = 365 * 24 * 3600
-_MOST = 20  # people who share a browser
+_MAX_USERS_PER_BROWSER = 20  # people who share a browser
 
 
 @lru_cache(maxsize=256)
-def _signer(secret: str | bytes) -> URLSafeSerializer:
+def _get_cookie_serializer(secret: str | bytes) -> URLSafeSerializer:
     return URLSafeSerializer(secret, salt="known-browser")
 
 
-def known_browser() -> KnownBrowser:
+def read_known_browser() -> KnownBrowser:
     """Read the browser cookie; without a valid one, return a new browser with no users."""
     try:
-        name, users = _signer(flask.current_app.secret_key or "").loads(
+        name, user_ids = _get_cookie_serializer(flask.current_app.secret_key or "").loads(
             request.cookies.get(_COOKIE, "")
         )
-        return KnownBrowser(str(name), tuple(int(one) for one in users))
+        return KnownBrowser(str(name), tuple(int(user_id) for user_id in user_ids))
     except (BadSignature, TypeError, ValueError):
         return KnownBrowser(secrets.token_urlsafe(12))
 
 
 def remember_browser(user_id: int) -> None:
     """Add a user to the browser cookie, so that their next login is recognised."""
-    found = known_browser()
-    users = [user_id, *(one for one in found.users if one != user_id)][:_MOST]
-    value = _signer(flask.current_app.secret_key or "").dumps([found.name, users])
+    browser = read_known_browser()
+    user_ids = [user_id, *(other_id for other_id in browser.users if other_id != user_id)][
+        :_MAX_USERS_PER_BROWSER
+    ]
+    cookie = _get_cookie_serializer(flask.current_app.secret_key or "").dumps(
+        [browser.name, user_ids]
+    )
 
     @flask.after_this_request
-    def keep(answer: Response) -> Response:
-        answer.set_cookie(
+    def set_cookie(response: Response) -> Response:
+        response.set_cookie(
             _COOKIE,
-            value,
+            cookie,
             max_age=_YEAR,
             httponly=True,
             samesite="Lax",
             secure=request.is_secure,
         )
-        return answer
+        return response
 
 
 log = logging.getLogger(__name__)
@@ -80,9 +84,9 @@ _LAPSED = 410
 _TOO_MANY = 429
 KEPT_PREFIX = "kept-"
 LOGIN_VISIT = "login-visit"  # in the cookie: the visit to a provider that led to the login
-_PENDING = "pending-login"  # in the cookie, between the password and the second factor
+_PENDING_LOGIN_KEY = "pending-login"  # in the cookie, between the password and the second factor
 # What a login that lacks the second factor that the rules ask for may still do.
-_OPEN = {"static", "health"} | {
+_LIMITED_LOGIN_ENDPOINTS = {"static", "health"} | {
     f"accounts.{name}"
     for name in (
         "second_factors",
@@ -99,7 +103,7 @@ _OPEN = {"static", "health"} | {
     )
 }
 # What makes another way to log in, and so is closed to a login that was opened with an e-ID.
-_ISSUING = {
+_CREDENTIAL_ISSUING_ENDPOINTS = {
     f"accounts.{name}"
     for name in (
         "change_password",
@@ -114,36 +118,40 @@ _ISSUING = {
 }
 
 
-def load_signed_in(token: str) -> SessionUser | None:
+def load_session_user(token: str) -> SessionUser | None:
     """Load the user of a session token with today's seats, in two queries."""
     now = clock.now()
-    with _reading() as session:
-        found = queries.open_session(session, token, now=now)
-        if found is None:
+    with _open_read_session() as session:
+        login = queries.find_open_session(session, token, now=now)
+        if login is None:
             return None
-        actor = Actor(found.user_id, found.person_id, found.name)
+        actor = Actor(login.user_id, login.person_id, login.name)
         actor = organisation.load_seats(session, actor, clock.today())
-    if now - found.last_seen_at >= SEEN_EVERY:
-        _mark_seen(found.id)
-    flask.g.limited_login = found.limited
-    flask.g.login = found
+    if now - login.last_seen_at >= LAST_SEEN_INTERVAL:
+        _mark_seen(login.id)
+    flask.g.limited_login = login.limited
+    flask.g.login = login
     return SessionUser(token, actor)
 
 
-def ask_for_second_factor() -> ViewResponse | None:
+def redirect_limited_login() -> ViewResponse | None:
     """Redirect a login that must add a second factor to the page for adding one."""
-    if request.endpoint is None or request.endpoint in _OPEN or current_actor() is None:
+    if (
+        request.endpoint is None
+        or request.endpoint in _LIMITED_LOGIN_ENDPOINTS
+        or current_actor() is None
+    ):
         return None
     return redirect_to("accounts.second_factors") if flask.g.get("limited_login") else None
 
 
 def refuse_issuing_after_eid() -> None:
-    if request.endpoint in _ISSUING:
+    if request.endpoint in _CREDENTIAL_ISSUING_ENDPOINTS:
         flask.g.login.refuse_after_eid()
 
 
 @contextmanager
-def _reading() -> Iterator[Session]:
+def _open_read_session() -> Iterator[Session]:
     """Yield the request's session, or a read-only one if it would take a write lock."""
     if request.method in db.SAFE_METHODS:
         yield db.session()
@@ -154,20 +162,20 @@ def _reading() -> Iterator[Session]:
 
 def _mark_seen(session_id: int) -> None:
     try:
-        with db.new_transaction() as own:
-            sessions.mark_seen(own, session_id=session_id)
+        with db.new_transaction() as session:
+            sessions.mark_seen(session, session_id=session_id)
     except OperationalError:
         # A full disk or a busy database is no reason to keep anybody from reading.
         log.warning("Det gick inte att notera när inloggning %s användes.", session_id)
 
 
-def start_session(signed: sessions.SignedInAs | sessions.SecondStep) -> None:
+def start_session(login: sessions.SignedInAs | sessions.SecondStep) -> None:
     """Log the browser in, clearing everything in its session but ``LOGIN_VISIT``.
 
     A login that awaits its second factor is only stored, and the session is not cleared.
     """
-    if isinstance(signed, sessions.SecondStep):
-        flask.session[_PENDING] = signed.token
+    if isinstance(login, sessions.SecondStep):
+        flask.session[_PENDING_LOGIN_KEY] = login.token
         return
     visit = flask.session.get(LOGIN_VISIT)
     flask.session.clear()
@@ -176,8 +184,8 @@ def start_session(signed: sessions.SignedInAs | sessions.SecondStep) -> None:
     # A token that was made before the login belongs to the session that is gone.
     flask.g.pop("csrf_token", None)
     flask.session.permanent = True
-    remember_browser(signed.user_id)
-    user = load_signed_in(signed.token)
+    remember_browser(login.user_id)
+    user = load_session_user(login.token)
     if user is not None:
         login_user(user)
 
@@ -187,7 +195,7 @@ def start_session(signed: sessions.SignedInAs | sessions.SecondStep) -> None:
 def login() -> ViewResponse:
     """Show the login form, or go on when somebody is signed in."""
     if current_actor() is not None:
-        return go(request.args.get("next"))
+        return redirect_within_site(request.args.get("next"))
     return render_template("association/accounts/login.html", form=LoginForm())
 
 
@@ -196,17 +204,17 @@ def login() -> ViewResponse:
 def login_post() -> ViewResponse:
     """Sign in and go where the person was going."""
     form = LoginForm()
-    code = _try_login(form)
-    if code:
-        return render_template("association/accounts/login.html", form=form), code
+    status = _try_login(form)
+    if status:
+        return render_template("association/accounts/login.html", form=form), status
     return continue_login(request.args.get("next"))
 
 
 def continue_login(target: str | None) -> ViewResponse:
     """Redirect to the second step if the login awaits it, otherwise to the target."""
-    if _PENDING in flask.session:
-        return redirect_to("accounts.second_step", next=local_target(target, HOME))
-    return go(target)
+    if _PENDING_LOGIN_KEY in flask.session:
+        return redirect_to("accounts.second_step", next=sanitize_redirect_url(target, HOME))
+    return redirect_within_site(target)
 
 
 @pages.get("/logga-in/andra-steget")
@@ -214,19 +222,21 @@ def continue_login(target: str | None) -> ViewResponse:
 def second_step() -> ViewResponse:
     """Ask for a code or a passkey; back to the start when the password was too long ago."""
     try:
-        sessions.waiting_login(db.session(), flask.session.get(_PENDING, ""))
+        sessions.get_pending_login(db.session(), flask.session.get(_PENDING_LOGIN_KEY, ""))
     except DomainError as error:
-        flask.session.pop(_PENDING, None)
+        flask.session.pop(_PENDING_LOGIN_KEY, None)
         flash(format_error(error), "warning")
         return redirect_to("accounts.login")
     return render_second_step(SecondStepForm())
 
 
-def render_second_step(form: SecondStepForm, status: int = 200, **values: object) -> ViewResponse:
-    waiting = sessions.waiting_login(db.session(), flask.session.get(_PENDING, ""))
-    has = queries.second_factors(db.session(), waiting.user_id)
+def render_second_step(form: SecondStepForm, status: int = 200, **context: object) -> ViewResponse:
+    pending_login = sessions.get_pending_login(
+        db.session(), flask.session.get(_PENDING_LOGIN_KEY, "")
+    )
+    factors = queries.load_second_factors(db.session(), pending_login.user_id)
     return render_template(
-        "association/accounts/second_step.html", form=form, has=has, **values
+        "association/accounts/second_step.html", form=form, has=factors, **context
     ), status
 
 
@@ -235,10 +245,14 @@ def render_second_step(form: SecondStepForm, status: int = 200, **values: object
 def second_step_post() -> ViewResponse:
     """Sign in with the second factor and go where the person was going."""
     form = SecondStepForm()
-    code = _try_second_step(form)
-    if code == _LAPSED:
+    status = _try_second_step(form)
+    if status == _LAPSED:
         return redirect_to("accounts.login")
-    return render_second_step(form, code) if code else go(request.args.get("next"))
+    return (
+        render_second_step(form, status)
+        if status
+        else redirect_within_site(request.args.get("next"))
+    )
 
 
 def _try_second_step(form: SecondStepForm) -> int:
@@ -246,9 +260,9 @@ def _try_second_step(form: SecondStepForm) -> int:
     form.validate()
     try:
         with db.transaction() as session:
-            signed = sessions.finish_login(
+            login = sessions.finish_login(
                 session,
-                token=flask.session.get(_PENDING, ""),
+                token=flask.session.get(_PENDING_LOGIN_KEY, ""),
                 code=form.code.data or "",
                 assertion=form.assertion.data or "",
                 user_agent=request.user_agent.string,
@@ -256,11 +270,11 @@ def _try_second_step(form: SecondStepForm) -> int:
     except DomainError as error:
         form.add_domain_error(error)
         if error.code == "accounts.pending_lapsed":
-            flask.session.pop(_PENDING, None)
+            flask.session.pop(_PENDING_LOGIN_KEY, None)
             flash(format_error(error), "warning")
             return _LAPSED
         return _TOO_MANY if error.code == "accounts.too_many_failures" else _REFUSED
-    start_session(signed)
+    start_session(login)
     return 0
 
 
@@ -269,11 +283,13 @@ def _try_second_step(form: SecondStepForm) -> int:
 def ask_second_step() -> ViewResponse:
     """Return the passkey assertion options for the pending login as JSON."""
     with db.transaction() as session:
-        options = sessions.begin_second_step(session, token=flask.session.get(_PENDING, ""))
-    return as_json(options)
+        options = sessions.begin_second_step(
+            session, token=flask.session.get(_PENDING_LOGIN_KEY, "")
+        )
+    return build_json_response(options)
 
 
-def as_json(options: str) -> Response:
+def build_json_response(options: str) -> Response:
     """Wrap serialised passkey options in a JSON response."""
     return Response(options, mimetype="application/json")
 
@@ -284,23 +300,23 @@ def _try_login(form: LoginForm) -> int:
         return _REFUSED
     try:
         with db.transaction() as session:
-            signed = sessions.login(
+            login = sessions.login(
                 session,
                 address=client_network(),
                 user_agent=request.user_agent.string,
-                browser=known_browser(),
+                browser=read_known_browser(),
                 **form.service_kwargs,
             )
     except DomainError as error:
         form.add_domain_error(error)
         return _TOO_MANY if error.code == "accounts.too_many_failures" else _REFUSED
-    start_session(signed)
+    start_session(login)
     return 0
 
 
-def go(target: str | None) -> Response:
+def redirect_within_site(target: str | None) -> Response:
     """Redirect to the target if it is within this site, otherwise to the overview."""
-    return cast("Response", flask.redirect(local_target(target, HOME), 303))
+    return cast("Response", flask.redirect(sanitize_redirect_url(target, HOME), 303))
 
 
 @pages.post("/logga-ut")
@@ -314,62 +330,68 @@ def logout() -> ViewResponse:
     logout_user()
     flask.session.clear()
     flash("Du är utloggad.", "success")
-    answer = redirect_to("accounts.login")
+    response = redirect_to("accounts.login")
     # Papers and texts that the browser has kept for reading and writing without network.
-    answer.headers["Clear-Site-Data"] = '"storage"'
-    return answer
+    response.headers["Clear-Site-Data"] = '"storage"'
+    return response
 
 
 @pages.post("/logga-in-igen")
 @requires(PUBLIC)
 def login_again() -> ViewResponse:
     """Log in again after a session expired mid-edit, and offer to resend the form."""
-    kept = [
+    kept_fields = [
         (name.removeprefix(KEPT_PREFIX), value)
         for name, value in request.form.items(multi=True)
         if name.startswith(KEPT_PREFIX)
     ]
-    target = local_target(request.form.get("again-target"), "")
-    writer = queries.user_behind(db.session(), flask.session.get("_user_id", ""))
-    if page := _again_page(kept, target):
+    target = sanitize_redirect_url(request.form.get("again-target"), "")
+    author_id = queries.find_user_id_by_token(db.session(), flask.session.get("_user_id", ""))
+    if page := _try_login_again(kept_fields, target):
         return page
     if not target:
-        return go(HOME)
-    return render_resend(kept, target, writer)
+        return redirect_within_site(HOME)
+    return render_resend(kept_fields, target, author_id)
 
 
-def render_resend(kept: list[tuple[str, str]], target: str, writer: int | None) -> ViewResponse:
+def render_resend(
+    kept_fields: list[tuple[str, str]], target: str, author_id: int | None
+) -> ViewResponse:
     actor = current_actor()
-    other = writer is not None and actor is not None and writer != actor.user_id
+    is_other_user = author_id is not None and actor is not None and author_id != actor.user_id
     return render_template(
-        "association/accounts/resend.html", kept=kept, target=target, other=other
+        "association/accounts/resend.html", kept=kept_fields, target=target, other=is_other_user
     )
 
 
-def _again_page(kept: list[tuple[str, str]], target: str) -> ViewResponse | None:
+def _try_login_again(kept_fields: list[tuple[str, str]], target: str) -> ViewResponse | None:
     """Try to log in again, in one or two steps; return the page to show, or None if done."""
-    values = {"kept": kept, "target": target, "prefix": KEPT_PREFIX}
-    second, form = SecondStepForm(prefix="second"), LoginForm(prefix="again")
-    if second.step.data and _PENDING in flask.session:
-        code = _try_second_step(second)
-        if code == _LAPSED:
+    context = {"kept": kept_fields, "target": target, "prefix": KEPT_PREFIX}
+    second_step_form, form = SecondStepForm(prefix="second"), LoginForm(prefix="again")
+    if second_step_form.step.data and _PENDING_LOGIN_KEY in flask.session:
+        status = _try_second_step(second_step_form)
+        if status == _LAPSED:
             return render_template(
-                "association/accounts/login_again.html", form=form, **values
+                "association/accounts/login_again.html", form=form, **context
             ), _REFUSED
     else:
-        code = _try_login(form)
-        if code:
+        status = _try_login(form)
+        if status:
             return render_template(
-                "association/accounts/login_again.html", form=form, **values
-            ), code
-    return render_second_step(second, code or 200, **values) if _PENDING in flask.session else None
+                "association/accounts/login_again.html", form=form, **context
+            ), status
+    return (
+        render_second_step(second_step_form, status or 200, **context)
+        if _PENDING_LOGIN_KEY in flask.session
+        else None
+    )
 
 
 @pages.get("/inbjudan/<token>")
 @requires(PUBLIC)
 def use_invitation(token: str) -> ViewResponse:
     """Show where to choose a password; the link is not consumed, since mail scanners open it."""
-    return _invitation_page(token, InvitationForm())
+    return _render_invitation(token, InvitationForm())
 
 
 @pages.post("/inbjudan/<token>")
@@ -378,23 +400,25 @@ def use_invitation_post(token: str) -> ViewResponse:
     """Consume the link: keep the password and sign in."""
     form = InvitationForm()
     if form.validate_on_submit() and (
-        signed := form.run_for_result(
+        login := form.run_for_result(
             services.use_invitation,
             token=token,
             password=form.password.data or "",
             user_agent=request.user_agent.string,
         )
     ):
-        start_session(signed)
-        waits = _PENDING in flask.session
-        flash(f"Lösenordet är sparat{'' if waits else ' och du är inloggad'}.", "success")
+        start_session(login)
+        needs_second_step = _PENDING_LOGIN_KEY in flask.session
+        flash(
+            f"Lösenordet är sparat{'' if needs_second_step else ' och du är inloggad'}.", "success"
+        )
         return continue_login(request.args.get("next"))
-    return _invitation_page(token, form)
+    return _render_invitation(token, form)
 
 
-def _invitation_page(token: str, form: InvitationForm) -> ViewResponse:
+def _render_invitation(token: str, form: InvitationForm) -> ViewResponse:
     try:
-        invitation = services.usable_invitation(db.session(), token)
+        invitation = services.get_usable_invitation(db.session(), token)
     except DomainError as error:
         return render_template(
             "association/accounts/invitation_lapsed.html", reason=format_error(error)
@@ -406,5 +430,5 @@ def _invitation_page(token: str, form: InvitationForm) -> ViewResponse:
         name=user.person.name,
         email=user.email,
         link=link,
-        alternatives=queries.name_password_alternatives(user),
+        alternatives=queries.describe_password_alternatives(user),
     )

@@ -15,7 +15,7 @@ from app.association.accounts.forms import (
     PasskeyForm,
     PasswordForm,
 )
-from app.association.accounts.routes import as_json, go, pages
+from app.association.accounts.routes import build_json_response, pages, redirect_within_site
 from app.association.accounts.services import factors, passkeys, sessions
 from app.association.organisation import queries as organisation
 from app.kernel.core import clock
@@ -30,7 +30,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 @requires(domain.OWN_ACCOUNT)
 def account() -> ViewResponse:
     """Show the user's own details, the password form and the open sessions."""
-    return _page(PasswordForm())
+    return _render_account(PasswordForm())
 
 
 @pages.post("/mitt-konto")
@@ -43,11 +43,11 @@ def change_password() -> ViewResponse:
         actor=require_actor(),
         present=form.present.data or "",
         password=form.password.data or "",
-        token=_token(),
+        token=_get_session_token(),
     ):
-        told = "Lösenordet är bytt. Andra inloggningar är avslutade."
-        return flash_and_redirect(told, "accounts.account")
-    return _page(form)
+        message = "Lösenordet är bytt. Andra inloggningar är avslutade."
+        return flash_and_redirect(message, "accounts.account")
+    return _render_account(form)
 
 
 @pages.post("/mitt-konto/inloggningar/<int:session_id>/avsluta")
@@ -59,29 +59,31 @@ def revoke_session(session_id: int) -> ViewResponse:
     return flash_and_redirect("Inloggningen är avslutad.", "accounts.account")
 
 
-def _token() -> str:
+def _get_session_token() -> str:
     return str(flask.session.get("_user_id", ""))
 
 
-def _page(form: PasswordForm) -> ViewResponse:
+def _render_account(form: PasswordForm) -> ViewResponse:
     session, actor = db.session(), require_actor()
-    present = domain.hash_token(_token())
-    opened = [
+    current_hash = domain.hash_token(_get_session_token())
+    open_sessions = [
         {
             "id": row.id,
-            "device": domain.device_words(row.user_agent),
+            "device": domain.describe_device(row.user_agent),
             "created_at": row.created_at,
             "last_seen_at": row.last_seen_at,
-            "present": row.token_hash == present,
+            "present": row.token_hash == current_hash,
         }
-        for row in queries.open_sessions(session, actor.user_id, now=clock.now())
+        for row in queries.list_open_sessions(session, actor.user_id, now=clock.now())
     ]
-    user = queries.user(session, actor.user_id)
+    user = queries.get_user(session, actor.user_id)
     return form.render(
         "association/accounts/account.html",
         user=user,
-        opened=opened,
-        assignments=organisation.assignments(session, clock.today()).get(actor.person_id, []),
+        opened=open_sessions,
+        assignments=organisation.describe_assignments(session, clock.today()).get(
+            actor.person_id, []
+        ),
         enrolled=queries.has_second_factor(session, user.id),
         can_sign_by_eid=bool(queries.list_eids(session, user.id)),
         is_eid_login=g.login.opened_with is ProviderKind.EID,
@@ -90,7 +92,7 @@ def _page(form: PasswordForm) -> ViewResponse:
 
 _BASE = "/mitt-konto/tvasteg"
 # The allowed passkey purposes, each with the pattern that ``bound_to`` must match.
-_ASKED: dict[str, str] = {Purpose.SIGN: "[0-9a-f]{64}", Purpose.MANAGE: ""}
+_BOUND_TO_PATTERNS: dict[str, str] = {Purpose.SIGN: "[0-9a-f]{64}", Purpose.MANAGE: ""}
 
 
 @pages.get(_BASE)
@@ -100,8 +102,8 @@ def second_factors() -> ViewResponse:
     session = db.session()
     return render_template(
         "association/accounts/second_factors.html",
-        has=queries.second_factors(session, require_actor().user_id),
-        asked_at_login=organisation.login_factor(session),
+        has=queries.load_second_factors(session, require_actor().user_id),
+        asked_at_login=organisation.get_login_factor(session),
         limited=g.get("limited_login", False),
     )
 
@@ -127,28 +129,30 @@ def confirm_totp() -> ViewResponse:
                 factors.confirm_totp, actor=require_actor(), code=form.code.data or ""
             )
         ):
-            return _added("Autentiseringsappen är tillagd.", codes)
-        return _totp_page(form)
+            return _show_recovery_codes_or_redirect("Autentiseringsappen är tillagd.", codes)
+        return _render_totp_confirmation(form)
     except NotFound:
         return redirect_to("accounts.second_factors", next=request.args.get("next"))
 
 
-def _totp_page(form: AppCodeForm) -> ViewResponse:
+def _render_totp_confirmation(form: AppCodeForm) -> ViewResponse:
     session, actor = db.session(), require_actor()
-    secret = factors.waiting_secret(session, actor=actor)
-    key = factors.describe_key(session, secret, queries.user(session, actor.user_id).email)
+    secret = factors.get_unconfirmed_secret(session, actor=actor)
+    key = factors.build_app_key(session, secret, queries.get_user(session, actor.user_id).email)
     return form.render("association/accounts/totp_confirm.html", key=key)
 
 
-def _added(told: str, codes: list[str]) -> ViewResponse:
+def _show_recovery_codes_or_redirect(message: str, codes: list[str]) -> ViewResponse:
     """Show new recovery codes once, or flash the message and redirect if there are none."""
-    onward = domain.local_target(request.args.get("next"), url_for("accounts.second_factors"))
+    next_url = domain.sanitize_redirect_url(
+        request.args.get("next"), url_for("accounts.second_factors")
+    )
     if codes:
         return render_template(
-            "association/accounts/recovery_codes.html", told=told, codes=codes, onward=onward
+            "association/accounts/recovery_codes.html", told=message, codes=codes, onward=next_url
         )
-    flash(told, "success")
-    return go(onward)
+    flash(message, "success")
+    return redirect_within_site(next_url)
 
 
 @pages.route(f"{_BASE}/kodapp/ta-bort", methods=GET_POST)
@@ -158,18 +162,18 @@ def remove_totp() -> ViewResponse:
     form = FactorForm()
     if form.run_on_submit(factors.remove_totp):
         return flash_and_redirect("Autentiseringsappen är borttagen.", "accounts.second_factors")
-    return _factor_page(form, "totp")
+    return _render_factor_confirmation(form, "totp")
 
 
 @pages.route(f"{_BASE}/passnyckel/<int:passkey_id>/ta-bort", methods=GET_POST)
 @requires(domain.OWN_ACCOUNT)
 def remove_passkey(passkey_id: int) -> ViewResponse:
     """Ask for password and a factor, and remove one of one's passkeys."""
-    found = factors.own_passkey(db.session(), require_actor(), passkey_id)
-    name, form = found.name, FactorForm()
+    passkey = factors.get_own_passkey(db.session(), require_actor(), passkey_id)
+    name, form = passkey.name, FactorForm()
     if form.run_on_submit(factors.remove_passkey, passkey_id=passkey_id):
         return flash_and_redirect(f"Passnyckeln {name} är borttagen.", "accounts.second_factors")
-    return _factor_page(form, "passkey", name)
+    return _render_factor_confirmation(form, "passkey", name)
 
 
 @pages.route(f"{_BASE}/reservkoder", methods=GET_POST)
@@ -182,15 +186,19 @@ def renew_recovery_codes() -> ViewResponse:
             factors.renew_recovery_codes, actor=require_actor(), **form.credentials
         )
     ):
-        return _added("Du har nya reservkoder. De gamla gäller inte längre.", codes)
-    return _factor_page(form, "codes")
+        return _show_recovery_codes_or_redirect(
+            "Du har nya reservkoder. De gamla gäller inte längre.", codes
+        )
+    return _render_factor_confirmation(form, "codes")
 
 
-def _factor_page(form: FactorForm, what: str, name: str = "") -> ViewResponse:
-    has = queries.second_factors(db.session(), require_actor().user_id)
-    if not has.enrolled:
+def _render_factor_confirmation(form: FactorForm, factor_kind: str, name: str = "") -> ViewResponse:
+    user_factors = queries.load_second_factors(db.session(), require_actor().user_id)
+    if not user_factors.enrolled:
         return redirect_to("accounts.second_factors")
-    return form.render("association/accounts/factor_confirm.html", has=has, what=what, name=name)
+    return form.render(
+        "association/accounts/factor_confirm.html", has=user_factors, what=factor_kind, name=name
+    )
 
 
 @pages.route(f"{_BASE}/passnyckel/ny", methods=GET_POST)
@@ -203,7 +211,7 @@ def add_passkey() -> ViewResponse:
             factors.add_passkey, actor=require_actor(), **form.service_kwargs
         )
     ):
-        return _added("Passnyckeln är tillagd.", codes)
+        return _show_recovery_codes_or_redirect("Passnyckeln är tillagd.", codes)
     return form.render("association/accounts/passkey_add.html")
 
 
@@ -212,7 +220,7 @@ def add_passkey() -> ViewResponse:
 def ask_new_passkey() -> ViewResponse:
     """Return the options for registering a passkey as JSON."""
     with db.transaction() as session:
-        return as_json(passkeys.begin_registration(session, actor=require_actor()))
+        return build_json_response(passkeys.begin_registration(session, actor=require_actor()))
 
 
 @pages.post(f"{_BASE}/fraga")
@@ -220,22 +228,22 @@ def ask_new_passkey() -> ViewResponse:
 def ask_passkey() -> ViewResponse:
     """Return passkey assertion options as JSON, for signing or for changing factors."""
     purpose, bound_to = request.form.get("purpose", ""), request.form.get("bound_to", "")
-    if not re.fullmatch(_ASKED.get(purpose, "-"), bound_to):
+    if not re.fullmatch(_BOUND_TO_PATTERNS.get(purpose, "-"), bound_to):
         abort(400)
     with db.transaction() as session:
         options = passkeys.begin_assertion(
             session, require_actor().user_id, Purpose(purpose), bound_to
         )
-    return as_json(options)
+    return build_json_response(options)
 
 
 @pages.route("/forbundet/personer/<int:person_id>/aterstall-tvasteg", methods=GET_POST)
 @requires(domain.MANAGE_PEOPLE)
 def reset_second_factor(person_id: int) -> ViewResponse:
     """Confirm and then remove a person's second factors."""
-    found = queries.person(db.session(), person_id)
+    person = queries.person(db.session(), person_id)
     form = Form()
     if form.run_on_submit(factors.reset_second_factor, person_id=person_id):
-        told = f"Tvåstegsinloggningen för {found.name} är återställd."
-        return flash_and_redirect(told, "accounts.person", person_id=person_id)
-    return form.render("association/accounts/reset_factor.html", person=found)
+        message = f"Tvåstegsinloggningen för {person.name} är återställd."
+        return flash_and_redirect(message, "accounts.person", person_id=person_id)
+    return form.render("association/accounts/reset_factor.html", person=person)

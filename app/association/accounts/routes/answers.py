@@ -22,8 +22,8 @@ from app.association.accounts.routes import (
     KEPT_PREFIX,
     LOGIN_VISIT,
     continue_login,
-    go,
     pages,
+    redirect_within_site,
     render_resend,
     render_second_step,
     start_session,
@@ -57,12 +57,12 @@ def outside_answer(provider_id: str) -> ViewResponse:
     """Handle an identity provider's callback: GET shows a button, POST finishes it."""
     provider = providers.get_client(provider_id).provider
     reference = visits.compute_reference(request.args.get("state", ""))
-    attempt = attempts.find(db.session(), reference)
+    attempt = attempts.find_attempt(db.session(), reference)
     if attempt is None or attempt.provider != provider_id:
         is_finished = flask.session.get(LOGIN_VISIT) == _hash_state()
-        return _answer_lapsed(is_finished=is_finished)
+        return _respond_to_lapsed_attempt(is_finished=is_finished)
     if attempt.used_at is not None:
-        return _answer_lapsed(is_finished=True)
+        return _respond_to_lapsed_attempt(is_finished=True)
     purpose, continuation = attempt.purpose, attempts.read_continuation(attempt)
     if request.method != "POST":
         return render_template(
@@ -72,26 +72,28 @@ def outside_answer(provider_id: str) -> ViewResponse:
             reference=reference,
         )
     try:
-        return _finish(provider, attempt, continuation)
+        return _finish_attempt(provider, attempt, continuation)
     except DomainError as error:
-        return _go_back(attempt, purpose, continuation, format_error(error))
+        return _return_with_error(attempt, purpose, continuation, format_error(error))
 
 
-def _go_back(
+def _return_with_error(
     attempt: OutsideAttempt, purpose: AttemptPurpose, continuation: Continuation, reason: str
 ) -> ViewResponse:
     if purpose is AttemptPurpose.SIGN:
         with db.transaction() as session:
-            attempts.keep_refusal(session, attempt, reason)
+            attempts.store_failure_reason(session, attempt, reason)
         return _repost(continuation)  # the form shows the reason, with what was typed
     flash(reason, "error")
     if continuation.fields is not None:
         form = LoginForm(formdata=None, prefix="again")
-        return form.render("association/accounts/login_again.html", **_kept_values(continuation))
-    return go(visits.find_way_back(purpose, continuation))
+        return form.render(
+            "association/accounts/login_again.html", **_build_kept_form_context(continuation)
+        )
+    return redirect_within_site(visits.build_return_url(purpose, continuation))
 
 
-def _answer_lapsed(*, is_finished: bool) -> ViewResponse:
+def _respond_to_lapsed_attempt(*, is_finished: bool) -> ViewResponse:
     """Show an expiry page, or redirect a logged-in user; silently if the attempt finished."""
     code = "outside.attempt_used" if is_finished else "outside.unknown_attempt"
     reason = format_error(DomainError(code))
@@ -100,7 +102,7 @@ def _answer_lapsed(*, is_finished: bool) -> ViewResponse:
         return page, HTTPStatus.GONE
     if not is_finished:
         flash(reason, "warning")  # or a signature begun in another browser would seem to be made
-    return go(HOME)
+    return redirect_within_site(HOME)
 
 
 def _hash_state() -> str:
@@ -117,15 +119,15 @@ def _repost(continuation: Continuation) -> Response:
     return cast("Response", flask.redirect(continuation.target, HTTPStatus.TEMPORARY_REDIRECT))
 
 
-def _kept_values(continuation: Continuation) -> dict[str, object]:
+def _build_kept_form_context(continuation: Continuation) -> dict[str, object]:
     return {"kept": continuation.fields, "target": continuation.target, "prefix": KEPT_PREFIX}
 
 
-def _redeem(provider: Provider, attempt: OutsideAttempt) -> "VerifiedToken":
+def _redeem_code(provider: Provider, attempt: OutsideAttempt) -> "VerifiedToken":
     # A request that loses a race is run again, but a code can be redeemed only once.
     if "outside_token" not in g:
         with db.transaction() as session:
-            attempts.claim(session, attempt)
+            attempts.claim_attempt(session, attempt)
         if "error" in request.args or not request.args.get("code"):
             is_cancelled = request.args.get("error") in _CANCELLED
             code = "outside.cancelled" if is_cancelled else "outside.refused"
@@ -136,60 +138,64 @@ def _redeem(provider: Provider, attempt: OutsideAttempt) -> "VerifiedToken":
     return cast("VerifiedToken", g.outside_token)
 
 
-def _finish(
+def _finish_attempt(
     provider: Provider, attempt: OutsideAttempt, continuation: Continuation
 ) -> ViewResponse:
     actor = current_actor()
     if attempt.user_id is not None and (actor is None or actor.user_id != attempt.user_id):
         raise DomainError("outside.other_login")
-    token = _redeem(provider, attempt)
+    token = _redeem_code(provider, attempt)
     nonce = outside.compute_nonce(attempt.salt, attempt.bound_to)
-    identity = outside.judge_claims(
+    identity = outside.validate_claims(
         provider, token.claims, nonce=nonce, begun_at=attempt.created_at
     )
     if attempt.purpose is AttemptPurpose.SIGN:
         with db.transaction() as session:
-            confirmations.accept(session, attempt, provider, identity, token)
+            confirmations.store_pending_evidence(session, attempt, provider, identity, token)
         return _repost(continuation)
     if attempt.purpose is AttemptPurpose.LOGIN:
         return _log_in(provider, attempt, identity, continuation)
-    return _bind(provider, attempt, identity, continuation)
+    return _bind_identity(provider, attempt, identity, continuation)
 
 
 def _log_in(
     provider: Provider, attempt: OutsideAttempt, identity: Identity, continuation: Continuation
 ) -> ViewResponse:
     with db.transaction() as session:
-        attempts.use_up(attempt)
-        writer_id = queries.user_behind(session, flask.session.get("_user_id", ""))
+        attempts.consume_attempt(attempt)
+        writer_id = queries.find_user_id_by_token(session, flask.session.get("_user_id", ""))
         login = identities.log_in(session, provider, identity, user_agent=request.user_agent.string)
     _start_session(login)
     if continuation.fields is None:
         return continue_login(continuation.target)
     if isinstance(login, sessions.SecondStep):
         form = SecondStepForm(formdata=None, prefix="second")
-        return render_second_step(form, 200, **_kept_values(continuation))
+        return render_second_step(form, 200, **_build_kept_form_context(continuation))
     return render_resend(continuation.fields, continuation.target, writer_id)
 
 
-def _bind(
+def _bind_identity(
     provider: Provider, attempt: OutsideAttempt, identity: Identity, continuation: Continuation
 ) -> ViewResponse:
     login, purpose = None, attempt.purpose
     with db.transaction() as session:
-        attempts.use_up(attempt)
+        attempts.consume_attempt(attempt)
         if attempt.user_id is not None:
-            user = queries.user(session, attempt.user_id)
-            binding = identities.bind(session, user, provider, identity, purpose)
+            user = queries.get_user(session, attempt.user_id)
+            binding = identities.bind_identity(session, user, provider, identity, purpose)
         else:
             token, user_agent = continuation.link_token, request.user_agent.string
-            binding = link_binding.bind(session, purpose, token, provider, identity)
+            binding = link_binding.bind_with_link(session, purpose, token, provider, identity)
             if binding.accepted_at is not None:
                 login = identities.log_in(session, provider, identity, user_agent=user_agent)
     if login is not None:
         _start_session(login)
     if binding.accepted_at is None:
         flash(format_error(DomainError("outside.awaits_office")), "info")
-        return go(continuation.target if attempt.user_id else flask.url_for("accounts.login"))
+        return redirect_within_site(
+            continuation.target if attempt.user_id else flask.url_for("accounts.login")
+        )
     flash(f"Kopplingen till {provider.name} är klar.", "success")
-    return continue_login(continuation.target) if login else go(continuation.target)
+    return (
+        continue_login(continuation.target) if login else redirect_within_site(continuation.target)
+    )

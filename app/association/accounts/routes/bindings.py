@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import domain, queries
 from app.association.accounts.domain.outside import AttemptPurpose
 from app.association.accounts.forms import BindForm, InvitationForm, SecondStepForm
-from app.association.accounts.routes import as_json, pages, visits
+from app.association.accounts.routes import build_json_response, pages, visits
 from app.association.accounts.services import identities, link_binding, passkeys, providers
 from app.association.accounts.services.attempts import Continuation
 from app.kernel.core.actor import Actor
@@ -28,7 +28,7 @@ _OWN = "/mitt-konto/kopplingar"
 def bind_by_link(kind: str, token: str, provider_id: str) -> ViewResponse:
     """Redirect to the provider to link an identity; ask for any second factor first."""
     provider, purpose = providers.get_client(provider_id).provider, AttemptPurpose(kind)
-    if user := link_binding.find_guarded_login(db.session(), purpose, token):
+    if user := link_binding.find_login_with_second_factor(db.session(), purpose, token):
         form, user_id = SecondStepForm(), user.id
         if not (
             "step" in request.form
@@ -40,42 +40,44 @@ def bind_by_link(kind: str, token: str, provider_id: str) -> ViewResponse:
             return form.render(
                 "association/accounts/bind_by_link.html",
                 provider=provider,
-                has=queries.second_factors(db.session(), user_id),
+                has=queries.load_second_factors(db.session(), user_id),
                 ask=url_for("accounts.ask_link_passkey", kind=kind, token=token),
             )
-    target = domain.local_target(request.args.get("next"), "")
-    return visits.leave_for_provider(provider_id, purpose, Continuation(target, link_token=token))
+    target = domain.sanitize_redirect_url(request.args.get("next"), "")
+    return visits.redirect_to_provider(provider_id, purpose, Continuation(target, link_token=token))
 
 
 @pages.post(f"{_BY_LINK}/fraga")
 @requires(PUBLIC)
 def ask_link_passkey(kind: str, token: str) -> ViewResponse:
     with db.transaction() as session:
-        user = db.or_404(link_binding.find_guarded_login(session, AttemptPurpose(kind), token))
-        return as_json(passkeys.begin_assertion(session, user.id, domain.Purpose.LOGIN))
+        user = db.or_404(
+            link_binding.find_login_with_second_factor(session, AttemptPurpose(kind), token)
+        )
+        return build_json_response(passkeys.begin_assertion(session, user.id, domain.Purpose.LOGIN))
 
 
 @pages.route(f"{_OWN}/ny", methods=GET_POST)
 @requires(domain.OWN_ACCOUNT)
 def bind_identity() -> ViewResponse:
-    user_id, offered = require_actor().user_id, queries.list_providers()
-    if not offered:
+    user_id, available_providers = require_actor().user_id, queries.list_providers()
+    if not available_providers:
         return redirect_to("accounts.account")
-    form = BindForm(provider_id=offered[0].id)
-    form.provider_id.choices = {provider.id: provider.name for provider in offered}
-    has_password = queries.user(db.session(), user_id).password_hash is not None
+    form = BindForm(provider_id=available_providers[0].id)
+    form.provider_id.choices = {provider.id: provider.name for provider in available_providers}
+    has_password = queries.get_user(db.session(), user_id).password_hash is not None
     if not has_password:
         form.password.validators = ()
     if form.validate_on_submit() and form.run_service(
         identities.confirm_owner, g.login, **form.credentials
     ):
         continuation = Continuation(url_for("accounts.account", _anchor="kopplingar"))
-        return visits.leave_for_provider(
+        return visits.redirect_to_provider(
             form.provider_id.data, AttemptPurpose.ACCOUNT, continuation, user_id=user_id
         )
     return form.render(
         "association/accounts/bind.html",
-        has=queries.second_factors(db.session(), user_id),
+        has=queries.load_second_factors(db.session(), user_id),
         has_password=has_password,
     )
 
@@ -85,7 +87,7 @@ def bind_identity() -> ViewResponse:
 def unbind_identity(binding_id: int) -> ViewResponse:
     person_id, form = require_actor().person_id, Form()
     binding = queries.get_binding(db.session(), person_id, binding_id)
-    if form.run_on_submit(identities.unbind, person_id=person_id, binding_id=binding_id):
+    if form.run_on_submit(identities.unbind_identity, person_id=person_id, binding_id=binding_id):
         return flash_and_redirect("Kopplingen är borttagen.", "accounts.account")
     return form.render("association/accounts/unbind.html", binding=binding)
 
@@ -93,7 +95,7 @@ def unbind_identity(binding_id: int) -> ViewResponse:
 @pages.route("/mitt-konto/valj-losenord", methods=GET_POST)
 @requires(domain.OWN_ACCOUNT)
 def add_password() -> ViewResponse:
-    user, form = queries.user(db.session(), require_actor().user_id), InvitationForm()
+    user, form = queries.get_user(db.session(), require_actor().user_id), InvitationForm()
     if user.password_hash is not None:
         return redirect_to("accounts.account")
     if form.validate_on_submit() and form.run_service(
@@ -109,7 +111,7 @@ def review_identity(person_id: int, binding_id: int) -> ViewResponse:
     """Show the two names, and let the office approve the binding or end it."""
     binding, form = queries.get_binding(db.session(), person_id, binding_id), Form()
     approves = request.form.get("do") == "approve"
-    service = identities.approve if approves else identities.unbind
+    service = identities.approve_binding if approves else identities.unbind_identity
     if form.run_on_submit(service, person_id=person_id, binding_id=binding_id):
         message = f"Kopplingen är {'godkänd' if approves else 'borttagen'}."
         return flash_and_redirect(message, "accounts.person", person_id=person_id)

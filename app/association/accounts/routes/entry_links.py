@@ -4,7 +4,7 @@ from flask import Blueprint, Response, render_template, request
 
 from app.association.accounts import queries
 from app.association.accounts.forms import InvitationForm
-from app.association.accounts.routes import continue_login, go, start_session
+from app.association.accounts.routes import continue_login, redirect_within_site, start_session
 from app.association.accounts.services import entry_links
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.database import db
@@ -15,7 +15,7 @@ pages = Blueprint("entry_link", __name__, url_prefix=entry_links.PATH)
 
 
 @pages.after_request
-def _keep_address_private(response: Response) -> Response:
+def _add_privacy_headers(response: Response) -> Response:
     # Not "no-referrer": the CSRF check needs the origin.
     response.headers["Referrer-Policy"] = "strict-origin"
     response.headers["X-Robots-Tag"] = "noindex, nofollow"
@@ -31,7 +31,7 @@ def enter(token: str) -> ViewResponse:
     """
     link = entry_links.find_link(db.session(), token)
     if link is not None and link.person.user is not None and link.person.user.is_activated:
-        return go(link.target)  # which asks for the login like any other address
+        return redirect_within_site(link.target)  # which asks for the login like any other address
     try:
         link = entry_links.get_usable_link(db.session(), token)
     except DomainError as error:
@@ -53,6 +53,6 @@ def enter(token: str) -> ViewResponse:
         "association/accounts/invitation.html",
         name=person.name,
         email=email,
-        alternatives=queries.name_password_alternatives(person.user),
+        alternatives=queries.describe_password_alternatives(person.user),
         link={"kind": "entry_link", "token": token, "next": target},
     )

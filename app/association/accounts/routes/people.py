@@ -5,11 +5,16 @@ from typing import Any
 from flask import flash, render_template, request, url_for
 
 from app.association.accounts import domain, queries, services
-from app.association.accounts.forms import ForgottenForm, InviteAllForm, InviteForm, PersonForm
+from app.association.accounts.forms import (
+    ForgottenPasswordForm,
+    InviteAllForm,
+    InviteForm,
+    PersonForm,
+)
 from app.association.accounts.queries import LoginState
-from app.association.accounts.routes import go, pages
+from app.association.accounts.routes import pages, redirect_within_site
 from app.association.accounts.services import PersonFacts
-from app.association.accounts.services.matching import list_holders
+from app.association.accounts.services.matching import list_address_holders
 from app.association.organisation import queries as organisation
 from app.kernel.core import clock
 from app.kernel.core.settings import settings
@@ -29,8 +34,8 @@ _PERSON = f"{_PEOPLE}/<int:person_id>"
 def people() -> ViewResponse:
     """List everybody, by Swedish alphabet."""
     session = db.session()
-    words = organisation.assignments(session, clock.today())
-    rows = [(row, words.get(row.id, [])) for row in queries.people(session)]
+    assignments_by_person = organisation.describe_assignments(session, clock.today())
+    rows = [(row, assignments_by_person.get(row.id, [])) for row in queries.list_people(session)]
     may_manage = require_actor().may(domain.MANAGE_PEOPLE)
     return render_template("association/accounts/people.html", rows=rows, may_manage=may_manage)
 
@@ -40,16 +45,18 @@ def people() -> ViewResponse:
 def person(person_id: int) -> ViewResponse:
     """Show a person's details, assignments, login and history."""
     session = db.session()
-    found = queries.person(session, person_id)
-    entity = queries.person_entity(session, person_id)
+    person_row = queries.person(session, person_id)
+    entity = queries.get_person_entity(session, person_id)
     return render_template(
         "association/accounts/person.html",
-        person=found,
-        assignments=organisation.assignments(session, clock.today()).get(person_id, []),
+        person=person_row,
+        assignments=organisation.describe_assignments(session, clock.today()).get(person_id, []),
         entries=audit_log.list_entries(session, entity),
         may_manage=require_actor().may(domain.MANAGE_PEOPLE),
         bindings=entity.user.bindings if entity.user else [],
-        has_factor=bool(found.user_id and queries.has_second_factor(session, found.user_id)),
+        has_factor=bool(
+            person_row.user_id and queries.has_second_factor(session, person_row.user_id)
+        ),
     )
 
 
@@ -60,21 +67,21 @@ def new_person() -> ViewResponse:
     form = PersonForm()
     form.prevent_double_submit = True
     if form.validate_on_submit() and (
-        made := form.run_for_result(
+        created_person := form.run_for_result(
             services.create_person, actor=require_actor(), facts=form.to_dataclass(PersonFacts)
         )
     ):
-        _warn_of_shared_address(made.id, made.email)
-        told = f"{made.name} finns nu i personregistret."
-        if back := domain.local_target(request.args.get("next"), ""):
-            flash(told, "success")
-            return go(f"{back}?person={made.id}")
-        return flash_and_redirect(told, "accounts.person", person_id=made.id)
+        _warn_of_shared_address(created_person.id, created_person.email)
+        message = f"{created_person.name} finns nu i personregistret."
+        if return_url := domain.sanitize_redirect_url(request.args.get("next"), ""):
+            flash(message, "success")
+            return redirect_within_site(f"{return_url}?person={created_person.id}")
+        return flash_and_redirect(message, "accounts.person", person_id=created_person.id)
     return form.render("association/accounts/person_form.html", person=None)
 
 
 def _warn_of_shared_address(person_id: int, email: str) -> None:
-    holders = list_holders(queries.people(db.session()), email) if email else []
+    holders = list_address_holders(queries.list_people(db.session()), email) if email else []
     if names := [row.name for row in holders if row.id != person_id]:
         flash(
             f"Även {join_words(names)} har adressen {email}. Kontrollera att den stämmer.",
@@ -86,45 +93,51 @@ def _warn_of_shared_address(person_id: int, email: str) -> None:
 @requires(domain.MANAGE_PEOPLE)
 def edit_person(person_id: int) -> ViewResponse:
     """Change what the register says about a person."""
-    found = queries.person(db.session(), person_id)
-    form = PersonForm(obj=found)
+    person_row = queries.person(db.session(), person_id)
+    form = PersonForm(obj=person_row)
     if form.validate_on_submit():
-        changed: dict[str, Any] = {
+        changes: dict[str, Any] = {
             "version": form.expected_version,
             "facts": form.to_dataclass(PersonFacts),
         }
-        followed = form.run_for_result(
-            services.edit_person, actor=require_actor(), person_id=person_id, **changed
+        has_failed_emails = form.run_for_result(
+            services.edit_person, actor=require_actor(), person_id=person_id, **changes
         )
-        if followed is not None:
-            if (form.email.data or "").lower() != found.email.lower():
+        if has_failed_emails is not None:
+            if (form.email.data or "").lower() != person_row.email.lower():
                 _warn_of_shared_address(person_id, form.email.data or "")
-            letters = (
-                " E-post som inte kom fram kan skickas igen från Översikt." if followed else ""
+            resend_hint = (
+                " E-post som inte kom fram kan skickas igen från Översikt."
+                if has_failed_emails
+                else ""
             )
-            told = f"Uppgifterna är sparade.{letters}"
-            return flash_and_redirect(told, "accounts.person", person_id=person_id)
-    return form.render("association/accounts/person_form.html", person=found)
+            message = f"Uppgifterna är sparade.{resend_hint}"
+            return flash_and_redirect(message, "accounts.person", person_id=person_id)
+    return form.render("association/accounts/person_form.html", person=person_row)
 
 
 @pages.route(f"{_PERSON}/bjud-in", methods=GET_POST)
 @requires(domain.MANAGE_PEOPLE)
 def invite(person_id: int) -> ViewResponse:
     """Invite a person to log in; without a mail server, show the link once."""
-    found = queries.person(db.session(), person_id)
-    form = InviteForm(data={"email": found.login_email or found.email})
+    person_row = queries.person(db.session(), person_id)
+    form = InviteForm(data={"email": person_row.login_email or person_row.email})
     if form.validate_on_submit() and (
         link := form.run_for_result(
             services.invite, actor=require_actor(), person_id=person_id, **form.service_kwargs
         )
     ):
         if not settings().smtp_host:
-            return render_template("association/accounts/invited.html", person=found, link=link)
-        told = f"Inbjudan till {found.name} skickas nu."
-        return flash_and_redirect(told, "accounts.person", person_id=person_id)
-    user = queries.person_entity(db.session(), person_id).user
-    alternatives = queries.name_password_alternatives(user)
-    return form.render("association/accounts/invite.html", person=found, alternatives=alternatives)
+            return render_template(
+                "association/accounts/invited.html", person=person_row, link=link
+            )
+        message = f"Inbjudan till {person_row.name} skickas nu."
+        return flash_and_redirect(message, "accounts.person", person_id=person_id)
+    user = queries.get_person_entity(db.session(), person_id).user
+    alternatives = queries.describe_password_alternatives(user)
+    return form.render(
+        "association/accounts/invite.html", person=person_row, alternatives=alternatives
+    )
 
 
 @pages.route(f"{_PEOPLE}/bjud-in", methods=GET_POST)
@@ -132,28 +145,41 @@ def invite(person_id: int) -> ViewResponse:
 def invite_all() -> ViewResponse:
     """Invite everybody who has an assignment, or soon will, and cannot log in."""
     session, day = db.session(), clock.today()
-    words: dict[int, list[str]] = {}
+    assignments_by_person: dict[int, list[str]] = {}
     for first_day in (*organisation.list_coming_starts(session, day), day):
-        words |= organisation.assignments(session, first_day)
-    without = {LoginState.NONE: "", LoginState.INVITED: ", har redan fått en inbjudan"}
-    found = [one for one in queries.people(session) if one.id in words and one.login in without]
-    reached = [one for one in found if one.email]
-    form = InviteAllForm(people=[str(one.id) for one in reached if one.login is LoginState.NONE])
-    form.people.choices = {str(one.id): one.label for one in reached}
-    back, links = domain.local_target(request.args.get("next"), url_for("accounts.people")), None
+        assignments_by_person |= organisation.describe_assignments(session, first_day)
+    notes_by_state = {LoginState.NONE: "", LoginState.INVITED: ", har redan fått en inbjudan"}
+    candidates = [
+        row
+        for row in queries.list_people(session)
+        if row.id in assignments_by_person and row.login in notes_by_state
+    ]
+    with_email = [row for row in candidates if row.email]
+    form = InviteAllForm(people=[str(row.id) for row in with_email if row.login is LoginState.NONE])
+    form.people.choices = {str(row.id): row.label for row in with_email}
+    return_url, links = (
+        domain.sanitize_redirect_url(request.args.get("next"), url_for("accounts.people")),
+        None,
+    )
     if form.validate_on_submit():
-        chosen = sorted({int(one) for one in form.people.data or ()})
-        links = form.run_for_result(services.invite_all, actor=require_actor(), person_ids=chosen)
+        person_ids = sorted({int(person_id) for person_id in form.people.data or ()})
+        links = form.run_for_result(
+            services.invite_all, actor=require_actor(), person_ids=person_ids
+        )
     if links and settings().smtp_host:
-        to = f"{len(links)} personer" if links[1:] else links[0][0]
-        flash(f"Inbjudan till {to} skickas nu.", "success")
-        return go(back)
+        recipients = f"{len(links)} personer" if links[1:] else links[0][0]
+        flash(f"Inbjudan till {recipients} skickas nu.", "success")
+        return redirect_within_site(return_url)
     return form.render(
         "association/accounts/invite_all.html",
         links=links,
-        back=back,
-        lacking=[one for one in found if not one.email],
-        notes={str(p.id): ", ".join([p.email, *words[p.id]]) + without[p.login] for p in reached},
+        back=return_url,
+        lacking=[row for row in candidates if not row.email],
+        notes={
+            str(row.id): ", ".join([row.email, *assignments_by_person[row.id]])
+            + notes_by_state[row.login]
+            for row in with_email
+        },
     )
 
 
@@ -161,9 +187,9 @@ def invite_all() -> ViewResponse:
 @requires(PUBLIC)
 def forgotten() -> ViewResponse:
     """Ask for an e-mail address, and send a password reset link if it has a login."""
-    form = ForgottenForm()
+    form = ForgottenPasswordForm()
     sent = form.validate_on_submit() and form.run_service(
-        services.forgotten, network=client_network(), **form.service_kwargs
+        services.request_password_reset, network=client_network(), **form.service_kwargs
     )
     return form.render("association/accounts/forgotten.html", sent=form.email.data if sent else "")
 
@@ -172,20 +198,20 @@ def forgotten() -> ViewResponse:
 @requires(domain.MANAGE_PEOPLE)
 def close_user(person_id: int) -> ViewResponse:
     """Confirm and then close a person's login."""
-    found = queries.person(db.session(), person_id)
+    person_row = queries.person(db.session(), person_id)
     form = Form()
     if form.run_on_submit(services.close_user, person_id=person_id):
-        told = f"Kontot för {found.name} är stängt."
-        return flash_and_redirect(told, "accounts.person", person_id=person_id)
-    return form.render("association/accounts/close_login.html", person=found)
+        message = f"Kontot för {person_row.name} är stängt."
+        return flash_and_redirect(message, "accounts.person", person_id=person_id)
+    return form.render("association/accounts/close_login.html", person=person_row)
 
 
 @pages.route(f"{_PERSON}/ta-bort", methods=GET_POST)
 @requires(domain.MANAGE_PEOPLE)
 def remove_person(person_id: int) -> ViewResponse:
     """Confirm and then remove a person who was added by mistake."""
-    found = queries.person(db.session(), person_id)
+    person_row = queries.person(db.session(), person_id)
     form = Form()
     if form.run_on_submit(services.remove_person, person_id=person_id):
-        return flash_and_redirect(f"{found.name} är borttagen.", "accounts.people")
-    return form.render("association/accounts/remove_person.html", person=found)
+        return flash_and_redirect(f"{person_row.name} är borttagen.", "accounts.people")
+    return form.render("association/accounts/remove_person.html", person=person_row)

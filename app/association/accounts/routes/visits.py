@@ -29,7 +29,7 @@ def compute_reference(state: str) -> str:
     return domain.hash_token(f"{flask.session.get(_BROWSER_SECRET)}:{state}")
 
 
-def leave_for_provider(
+def redirect_to_provider(
     provider_id: str,
     purpose: AttemptPurpose,
     continuation: Continuation,
@@ -44,10 +44,10 @@ def leave_for_provider(
     """
     client, state = providers.get_client(provider_id), secrets.token_urlsafe(32)
     flask.session.setdefault(_BROWSER_SECRET, secrets.token_urlsafe(32))
-    values = {"provider": client.provider, "continuation": continuation}
+    context = {"provider": client.provider, "continuation": continuation}
     try:
         with db.transaction() as session:
-            attempt = attempts.begin(
+            attempt = attempts.begin_attempt(
                 session,
                 reference=compute_reference(state),
                 provider_id=provider_id,
@@ -58,10 +58,10 @@ def leave_for_provider(
                 bound_to=bound_to,
                 statement=statement,
             )
-            bindings = queries.user(session, user_id).bindings if user_id and bound_to else []
+            bindings = queries.get_user(session, user_id).bindings if user_id and bound_to else []
             subjects = [row.subject for row in bindings if row.issuer == client.provider.issuer]
         db.close_session()
-        address = client.build_address(
+        url = client.build_authorization_url(
             state=state,
             nonce=compute_nonce(attempt.salt, bound_to),
             verifier=attempt.verifier,
@@ -73,23 +73,23 @@ def leave_for_provider(
         page = render_template(
             "association/accounts/outside_unavailable.html",
             reason=format_error(error),
-            back=find_way_back(purpose, continuation),
-            **values,
+            back=build_return_url(purpose, continuation),
+            **context,
         )
         return page, 429 if isinstance(error, LimitReached) else 424
     response = make_response(
         render_template(
             "association/accounts/outside_leave.html",
-            address=address,
+            address=url,
             statement=statement,
-            **values,
+            **context,
         )
     )
-    response.headers["Refresh"] = f"0; url={address}"
+    response.headers["Refresh"] = f"0; url={url}"
     return response
 
 
-def find_way_back(purpose: AttemptPurpose, continuation: Continuation) -> str:
+def build_return_url(purpose: AttemptPurpose, continuation: Continuation) -> str:
     token, target = continuation.link_token, continuation.target or None
     if purpose is AttemptPurpose.ENTRY_LINK:
         return url_for("entry_link.enter", token=token)
@@ -104,7 +104,7 @@ def _is_credential(name: str) -> bool:
     return name.rpartition("-")[2] in _CREDENTIALS
 
 
-def leave_to_confirm(needed: ConfirmationNeeded) -> ViewResponse:
+def redirect_to_eid_confirmation(confirmation: ConfirmationNeeded) -> ViewResponse:
     """Save the signing form and send the signer to the provider; it is reposted on return."""
     choice_field = next(name for name in request.form if name.endswith("eid_choice"))
     continuation = Continuation(
@@ -112,13 +112,13 @@ def leave_to_confirm(needed: ConfirmationNeeded) -> ViewResponse:
         fields=[pair for pair in request.form.items(multi=True) if not _is_credential(pair[0])],
         reference_field=choice_field.replace("eid_choice", "eid_reference"),
     )
-    return leave_for_provider(
-        needed.provider.id,
+    return redirect_to_provider(
+        confirmation.provider.id,
         AttemptPurpose.SIGN,
         continuation,
         user_id=require_actor().user_id,
-        bound_to=needed.bound_to,
-        statement=needed.statement,
+        bound_to=confirmation.bound_to,
+        statement=confirmation.statement,
     )
 
 
@@ -126,8 +126,10 @@ def leave_to_confirm(needed: ConfirmationNeeded) -> ViewResponse:
 @requires(PUBLIC)
 def begin_outside_login(provider_id: str) -> ViewResponse:
     """Start a login at a provider, carrying along any form saved by "Logga in igen"."""
-    target = domain.local_target(request.form.get("again-target") or request.args.get("next"), "")
-    writer_id = queries.user_behind(db.session(), flask.session.get("_user_id", ""))
+    target = domain.sanitize_redirect_url(
+        request.form.get("again-target") or request.args.get("next"), ""
+    )
+    writer_id = queries.find_user_id_by_token(db.session(), flask.session.get("_user_id", ""))
     fields = None
     if writer_id and target and "again-target" in request.form:
         fields = [
@@ -136,7 +138,7 @@ def begin_outside_login(provider_id: str) -> ViewResponse:
             if name.startswith(KEPT_PREFIX) and not _is_credential(name)
         ]
     continuation = Continuation(target, fields)
-    return leave_for_provider(provider_id, AttemptPurpose.LOGIN, continuation)
+    return redirect_to_provider(provider_id, AttemptPurpose.LOGIN, continuation)
 
 
 @pages.get(f"{providers.PATH}/<provider_id>/nycklar")

@@ -14,10 +14,10 @@ from app.association.accounts.services import identities, quotas, strong
 from app.association.accounts.services.sessions import (
     SecondStep,
     SignedInAs,
-    actor_of,
-    admit,
-    note,
-    revoke_all,
+    build_actor,
+    open_session_or_second_step,
+    record_audit,
+    revoke_all_sessions,
 )
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -58,11 +58,13 @@ def create_person(
     session: Session, *, actor: Actor | None, facts: PersonFacts, self_registered: bool = False
 ) -> Person:
     """Add a person to the register; raises DomainError when the family name is empty."""
-    _check_name(facts)
+    _require_family_name(facts)
     person = Person(**asdict(facts), sort_key=domain.sort_key(facts.family_name, facts.given_name))
     person.self_registered = self_registered
     session.add(person)
-    note(session, actor, person, "create_person", f"lade till {facts.name} i personregistret")
+    record_audit(
+        session, actor, person, "create_person", f"lade till {facts.name} i personregistret"
+    )
     return person
 
 
@@ -79,54 +81,65 @@ def edit_person(
         EditConflict: when somebody else saved first; carries both texts.
         DomainError: empty family name, or an address that is another's login (field ``email``).
     """
-    _check_name(facts)
-    person = queries.person_entity(session, person_id)
-    earlier = editing.save(session, person, asdict(facts), version=version, labels=_LABELS)
-    if earlier is None:
+    _require_family_name(facts)
+    person = queries.get_person_entity(session, person_id)
+    changes = editing.save(session, person, asdict(facts), version=version, labels=_LABELS)
+    if changes is None:
         return False
     person.sort_key = domain.sort_key(facts.family_name, facts.given_name)
-    left = earlier["before"].get("email", "")
-    moved = left.lower() != facts.email.lower() and "" not in {left, facts.email}
-    alone = moved and not queries.others_at(session, left, person_id)
+    old_email = changes["before"].get("email", "")
+    has_new_email = old_email.lower() != facts.email.lower() and "" not in {old_email, facts.email}
+    is_sole_holder = has_new_email and not queries.is_email_shared(session, old_email, person_id)
     # Done before the notice to the former address is queued, which must not be redirected.
-    letters = outbox.change_recipient(session, old=left, new=facts.email) if alone else ()
+    messages = (
+        outbox.change_recipient(session, old=old_email, new=facts.email) if is_sole_holder else ()
+    )
     if person.user is not None:
-        links = queries.waiting_invitations(session, person.user.id)
-        lives = {one.id: one.expires_at - clock.now() for one in links}
-        _give_address(session, actor, person.user, facts.email)
-        for one in (each for each in letters if each.subject_type == Invitation.__tablename__):
-            if (life := lives.get(one.subject_id, timedelta())) > timedelta():
-                token, made = _new_invitation(session, person.user, life)  # the former link is void
-                one.subject_id, one.body = made.id, notifications.replace_token(one.body, token)
+        invitations = queries.list_unused_invitations(session, person.user.id)
+        lifetimes = {
+            invitation.id: invitation.expires_at - clock.now() for invitation in invitations
+        }
+        _set_login_email(session, actor, person.user, facts.email)
+        for message in (
+            queued for queued in messages if queued.subject_type == Invitation.__tablename__
+        ):
+            if (lifetime := lifetimes.get(message.subject_id, timedelta())) > timedelta():
+                token, new_invitation = _create_invitation(
+                    session, person.user, lifetime
+                )  # the former link is void
+                message.subject_id, message.body = (
+                    new_invitation.id,
+                    notifications.replace_token(message.body, token),
+                )
     sentence = f"ändrade uppgifterna om {facts.name}"
-    note(session, actor, person, "edit_person", sentence, **earlier)
-    return any(one.failed_at for one in letters)
+    record_audit(session, actor, person, "edit_person", sentence, **changes)
+    return any(message.failed_at for message in messages)
 
 
-def _check_name(facts: PersonFacts) -> None:
+def _require_family_name(facts: PersonFacts) -> None:
     if not facts.family_name.strip():
         raise DomainError("accounts.name_missing", field="family_name")
 
 
-def _give_address(session: Session, actor: Actor | None, user: User, email: str) -> None:
+def _set_login_email(session: Session, actor: Actor | None, user: User, email: str) -> None:
     """Set a login's e-mail unless it is taken, and notify an active user at the old one."""
-    address = domain.fold_email(email)
+    address = domain.normalize_email(email)
     if not address:
         raise DomainError("accounts.email_missing", field="email")
     with session.no_autoflush:  # a new login has no address yet
-        other = queries.user_by_email(session, address)
-    if other is not None and other.id != user.id:
-        raise DomainError("accounts.email_taken", field="email", name=other.person.name)
-    before, user.email = user.email, address
-    if before in {"", user.email}:
+        holder = queries.find_user_by_email(session, address)
+    if holder is not None and holder.id != user.id:
+        raise DomainError("accounts.email_taken", field="email", name=holder.person.name)
+    old_email, user.email = user.email, address
+    if old_email in {"", user.email}:
         return
-    void_links(session, user)  # they were sent to the former mailbox
+    expire_invitations(session, user)  # they were sent to the former mailbox
     if not user.is_activated:
         return
-    by = actor.name if actor else audit_log.SYSTEM_NAME
-    notifications.queue_address_changed(session, user, to=before, by=by)
+    actor_name = actor.name if actor else audit_log.SYSTEM_NAME
+    notifications.queue_address_changed(session, user, to=old_email, by=actor_name)
     sentence = f"bytte adressen som {user.person.name} loggar in med"
-    note(session, actor, user.person, "change_address", sentence, before=before)
+    record_audit(session, actor, user.person, "change_address", sentence, before=old_email)
 
 
 def invite(
@@ -145,15 +158,19 @@ def invite(
     Raises:
         DomainError: the address is empty or another's login (field ``email``).
     """
-    person = queries.person_entity(session, person_id)
-    again = person.user is not None and (person.user.is_activated or bool(person.user.identities))
-    user = _login_for(session, person, email, actor)
-    token, invitation = _new_invitation(session, user)
+    person = queries.get_person_entity(session, person_id)
+    is_reinvitation = person.user is not None and (
+        person.user.is_activated or bool(person.user.identities)
+    )
+    user = _create_or_reopen_login(session, person, email, actor)
+    token, invitation = _create_invitation(session, user)
     link = link_of(token)
-    by = actor.name if actor else ""
-    notifications.queue_invitation(session, invitation, link=link, by=by)
-    action = "invite_again" if again else "invite"
-    note(session, actor, person, action, f"bjöd in {person.name} att logga in", email=user.email)
+    actor_name = actor.name if actor else ""
+    notifications.queue_invitation(session, invitation, link=link, by=actor_name)
+    action = "invite_again" if is_reinvitation else "invite"
+    record_audit(
+        session, actor, person, action, f"bjöd in {person.name} att logga in", email=user.email
+    )
     return link
 
 
@@ -166,18 +183,20 @@ def invite_all(
         DomainError: ``accounts.address_shared``, when two would log in with the same address.
     """
     links = []
-    for person in (queries.person(session, one) for one in person_ids):
+    for person in (queries.person(session, person_id) for person_id in person_ids):
         email = person.login_email or person.email
-        other = queries.user_by_email(session, email)
-        if other is not None and other.id != person.user_id:
-            raise DomainError("accounts.address_shared", name=person.name, other=other.person.name)
+        holder = queries.find_user_by_email(session, email)
+        if holder is not None and holder.id != person.user_id:
+            raise DomainError("accounts.address_shared", name=person.name, other=holder.person.name)
         links.append((person.name, invite(session, actor=actor, person_id=person.id, email=email)))
     return links
 
 
-def _login_for(session: Session, person: Person, email: str, actor: Actor | None) -> User:
+def _create_or_reopen_login(
+    session: Session, person: Person, email: str, actor: Actor | None
+) -> User:
     user = person.user or User(person=person, email="", created_at=clock.now())
-    _give_address(session, actor, user, email)
+    _set_login_email(session, actor, user, email)
     if user.closed_at is not None:
         user.closed_at, user.password_hash = None, None
     if not person.email:
@@ -187,7 +206,7 @@ def _login_for(session: Session, person: Person, email: str, actor: Actor | None
     return user
 
 
-def forgotten(session: Session, *, email: str, network: str = "") -> None:
+def request_password_reset(session: Session, *, email: str, network: str = "") -> None:
     """Send a password reset link if the address belongs to an open login.
 
     The requester is never told whether it does. Second factors are left unchanged.
@@ -196,11 +215,14 @@ def forgotten(session: Session, *, email: str, network: str = "") -> None:
         LimitReached: after many requests from the same network, whatever addresses they named.
     """
     quotas.spend(session, domain.RESETS_PER_NETWORK, network)
-    user = queries.user_by_email(session, email)
+    user = queries.find_user_by_email(session, email)
     if user is None or user.closed_at is not None:
         return
-    waiting = queries.waiting_invitations(session, user.id)
-    if any(clock.now() - one.created_at < domain.BETWEEN_LINKS for one in waiting):
+    unused_invitations = queries.list_unused_invitations(session, user.id)
+    if any(
+        clock.now() - pending.created_at < domain.MIN_LINK_INTERVAL
+        for pending in unused_invitations
+    ):
         return
     if not quotas.try_spend(session, domain.RESETS_PER_LOGIN, user.id):
         return
@@ -209,45 +231,45 @@ def forgotten(session: Session, *, email: str, network: str = "") -> None:
         # A link would let anyone with access to the mailbox bypass the e-ID.
         notifications.queue_no_password(session, user, names)
         return
-    token, invitation = _new_invitation(session, user, domain.NEW_PASSWORD_LIFE)
+    token, invitation = _create_invitation(session, user, domain.NEW_PASSWORD_LIFE)
     notifications.queue_password_reset(session, invitation, token)
     sentence = f"skickade {user.person.name} en länk till ett nytt lösenord"
-    note(session, None, user.person, "forgot_password", sentence)
+    record_audit(session, None, user.person, "forgot_password", sentence)
 
 
-def void_links(session: Session, user: User) -> None:
-    for earlier in queries.waiting_invitations(session, user.id):
-        earlier.expires_at = min(earlier.expires_at, clock.now())
+def expire_invitations(session: Session, user: User) -> None:
+    for invitation in queries.list_unused_invitations(session, user.id):
+        invitation.expires_at = min(invitation.expires_at, clock.now())
 
 
-def _new_invitation(
-    session: Session, user: User, life: timedelta = domain.INVITATION_LIFE
+def _create_invitation(
+    session: Session, user: User, lifetime: timedelta = domain.INVITATION_LIFE
 ) -> tuple[str, Invitation]:
-    void_links(session, user)
+    expire_invitations(session, user)
     now = clock.now()
-    token, last = secrets.token_urlsafe(32), now + life
-    made = Invitation(
-        user=user, token_hash=domain.hash_token(token), created_at=now, expires_at=last
+    token, expires_at = secrets.token_urlsafe(32), now + lifetime
+    invitation = Invitation(
+        user=user, token_hash=domain.hash_token(token), created_at=now, expires_at=expires_at
     )
-    session.add(made)
+    session.add(invitation)
     session.flush()
-    return token, made
+    return token, invitation
 
 
-def usable_invitation(session: Session, token: str) -> Invitation:
+def get_usable_invitation(session: Session, token: str) -> Invitation:
     """Return the invitation behind a link that can still be used.
 
     Raises:
         DomainError: the link is unknown, has been used, or has expired.
     """
-    found = queries.invitation(session, token)
-    if found is None or found.user.closed_at is not None:
+    invitation = queries.find_invitation(session, token)
+    if invitation is None or invitation.user.closed_at is not None:
         raise DomainError("accounts.invitation_unknown")
-    if found.consumed_at is not None:
-        raise _explain_used_invitation(found.user)
-    if found.expires_at <= clock.now():
+    if invitation.consumed_at is not None:
+        raise _explain_used_invitation(invitation.user)
+    if invitation.expires_at <= clock.now():
         raise DomainError("accounts.invitation_expired")
-    return found
+    return invitation
 
 
 def _explain_used_invitation(user: User) -> DomainError:
@@ -268,15 +290,15 @@ def use_invitation(
     Raises:
         DomainError: the link cannot be used, or the password is weak (field ``password``).
     """
-    invitation = usable_invitation(session, token)
+    invitation = get_usable_invitation(session, token)
     user = invitation.user
     identities.refuse_closed_password(user)
-    user.password_hash = strong.hash_new(password, user.person, user.email)
+    user.password_hash = strong.hash_new_password(password, user.person, user.email)
     invitation.consumed_at = clock.now()
-    revoke_all(session, user.id)
+    revoke_all_sessions(session, user.id)
     sentence = "valde ett lösenord med sin inbjudan"
-    note(session, actor_of(user), user, "use_invitation", sentence)
-    return admit(session, user, user_agent=user_agent)
+    record_audit(session, build_actor(user), user, "use_invitation", sentence)
+    return open_session_or_second_step(session, user, user_agent=user_agent)
 
 
 def create_first_login(session: Session, *, facts: PersonFacts, password: str) -> User:
@@ -289,14 +311,14 @@ def create_first_login(session: Session, *, facts: PersonFacts, password: str) -
 
 
 def ensure_login(session: Session, person: Person) -> User:
-    return person.user or _login_for(session, person, person.email, None)
+    return person.user or _create_or_reopen_login(session, person, person.email, None)
 
 
 def set_first_password(session: Session, person: Person, password: str) -> User:
     """Give a person who has no password a login with this one; waiting invitations end."""
     user = ensure_login(session, person)
-    user.password_hash = strong.hash_new(password, person, user.email)
-    void_links(session, user)
+    user.password_hash = strong.hash_new_password(password, person, user.email)
+    expire_invitations(session, user)
     return user
 
 
@@ -306,7 +328,7 @@ def close_user(session: Session, *, actor: Actor, person_id: int) -> None:
     Raises:
         DomainError: there is no open login, or it is one's own.
     """
-    person = queries.person_entity(session, person_id)
+    person = queries.get_person_entity(session, person_id)
     user = person.user
     if user is None or user.closed_at is not None:
         raise DomainError("accounts.no_login")
@@ -317,12 +339,12 @@ def close_user(session: Session, *, actor: Actor, person_id: int) -> None:
     session.execute(
         update(EntryLink).filter_by(person_id=person.id).values(expires_at=user.closed_at)
     )
-    revoke_all(session, user.id)
+    revoke_all_sessions(session, user.id)
     identities.unbind_all(session, actor, user)
-    note(session, actor, person, "close_user", f"stängde kontot för {person.name}")
+    record_audit(session, actor, person, "close_user", f"stängde kontot för {person.name}")
 
 
-def referred_to(session: Session, person_id: int) -> bool:
+def is_person_referenced(session: Session, person_id: int) -> bool:
     """Check whether any table other than the logins refers to the person."""
     columns = [
         key.parent
@@ -330,8 +352,8 @@ def referred_to(session: Session, person_id: int) -> bool:
         for key in table.foreign_keys
         if key.column is Person.__table__.c.id and table is not User.__table__
     ]
-    named = (select(exists().where(column == person_id)) for column in columns)
-    return any(session.scalar(one) for one in named)
+    statements = (select(exists().where(column == person_id)) for column in columns)
+    return any(session.scalar(statement) for statement in statements)
 
 
 def remove_person(session: Session, *, actor: Actor, person_id: int) -> None:
@@ -340,14 +362,14 @@ def remove_person(session: Session, *, actor: Actor, person_id: int) -> None:
     Raises:
         DomainError: ``accounts.login_used``, ``accounts.referred_to``.
     """
-    person = queries.person_entity(session, person_id)
+    person = queries.get_person_entity(session, person_id)
     user = person.user
     if user is not None and (user.is_activated or user.identities):
         raise DomainError("accounts.login_used", name=person.name)
-    if referred_to(session, person.id):
+    if is_person_referenced(session, person.id):
         raise DomainError("accounts.referred_to", name=person.name)
     sentence = "tog bort en person som hade lagts till av misstag"
-    note(session, actor, person, "remove_person", sentence, gone=True)
+    record_audit(session, actor, person, "remove_person", sentence, gone=True)
     if user is not None:
         session.execute(delete(Invitation).where(Invitation.user_id == user.id))
         session.delete(user)

@@ -48,7 +48,7 @@ def decrypt(stored: str) -> str:
     return _get_fernet().decrypt(stored.encode()).decode()
 
 
-def begin(
+def begin_attempt(
     session: Session,
     *,
     reference: str,
@@ -78,7 +78,7 @@ def begin(
     return attempt
 
 
-def find(session: Session, reference: str) -> OutsideAttempt | None:
+def find_attempt(session: Session, reference: str) -> OutsideAttempt | None:
     return session.scalar(select(OutsideAttempt).filter_by(reference_hash=hash_token(reference)))
 
 
@@ -86,7 +86,7 @@ def read_continuation(attempt: OutsideAttempt) -> Continuation:
     return Continuation(**json.loads(decrypt(attempt.continuation)))
 
 
-def keep_refusal(session: Session, attempt: OutsideAttempt, reason: str) -> None:
+def store_failure_reason(session: Session, attempt: OutsideAttempt, reason: str) -> None:
     session.refresh(attempt, with_for_update=True)
     if attempt.used_at is None:
         continuation = replace(read_continuation(attempt), refusal=reason)
@@ -98,7 +98,7 @@ def refuse_expired(attempt: OutsideAttempt) -> None:
         raise DomainError("outside.attempt_expired")
 
 
-def claim(session: Session, attempt: OutsideAttempt) -> None:
+def claim_attempt(session: Session, attempt: OutsideAttempt) -> None:
     """Claim the right to redeem the provider's code; only one concurrent request wins."""
     refuse_expired(attempt)
     claimed = session.scalar(
@@ -111,12 +111,12 @@ def claim(session: Session, attempt: OutsideAttempt) -> None:
         raise DomainError("outside.attempt_used")
 
 
-def use_up(attempt: OutsideAttempt) -> None:
+def consume_attempt(attempt: OutsideAttempt) -> None:
     attempt.used_at = clock.now()
     attempt.continuation = attempt.pending_evidence = attempt.verifier = ""
 
 
-def delete_old(session: Session) -> None:
+def delete_old_attempts(session: Session) -> None:
     """Remove old attempts, except those that confirmed a signature."""
     session.execute(
         delete(OutsideAttempt).where(

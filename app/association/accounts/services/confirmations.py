@@ -26,7 +26,9 @@ _FORMAT = "klubba-eid-1"
 _ACTION = "accounts.confirm_with_eid"
 
 
-def demand(session: Session, actor: Actor, choice: str, bound_to: str, statement: str) -> NoReturn:
+def request_confirmation(
+    session: Session, actor: Actor, choice: str, bound_to: str, statement: str
+) -> NoReturn:
     """Send the signer to the provider. ``choice`` is "provider:SHA-256", as the page showed."""
     provider_id, _, shown_sha256 = choice.partition(":")
     providers = {provider.id: provider for provider in queries.list_eids(session, actor.user_id)}
@@ -34,11 +36,11 @@ def demand(session: Session, actor: Actor, choice: str, bound_to: str, statement
         raise DomainError("outside.not_bound")
     if not bound_to or shown_sha256 != bound_to:
         raise DomainError("outside.other_document")
-    text = outside.word_statement(statement, bound_to)
+    text = outside.format_signing_statement(statement, bound_to)
     raise outside.ConfirmationNeeded(providers[provider_id], bound_to, text)
 
 
-def accept(
+def store_pending_evidence(
     session: Session,
     attempt: OutsideAttempt,
     provider: Provider,
@@ -72,9 +74,9 @@ def _refuse_other_person(
         raise DomainError("outside.other_person")
 
 
-def use(session: Session, actor: Actor, reference: str, bound_to: str) -> None:
+def consume_confirmation(session: Session, actor: Actor, reference: str, bound_to: str) -> None:
     """Consume an e-ID confirmation of exactly this document hash, and store its evidence."""
-    attempt = attempts.find(session, reference)
+    attempt = attempts.find_attempt(session, reference)
     if attempt is None or attempt.user_id != actor.user_id:
         raise DomainError("outside.not_confirmed")
     session.refresh(attempt, with_for_update=True)
@@ -100,7 +102,7 @@ def use(session: Session, actor: Actor, reference: str, bound_to: str) -> None:
         content=content.encode(),
     )
     attempt.evidence_id = file.id
-    attempts.use_up(attempt)
+    attempts.consume_attempt(attempt)
     audit_log.record(
         session,
         actor=actor,
@@ -118,20 +120,20 @@ def verify_evidence(session: Session) -> list[Verification]:
     findings = tuple(
         Finding(
             f"outside_attempt {entry.subject_id}",
-            f"Beviset för att {entry.actor_name} bekräftade med e-legitimation {fault}.",
+            f"Beviset för att {entry.actor_name} bekräftade med e-legitimation {problem}.",
         )
         for entry in entries
-        if (fault := _describe_fault(entry.details))
+        if (problem := _describe_evidence_problem(entry.details))
     )
-    what = f"{len(entries)} bekräftelser med e-legitimation"
-    return [Verification(what, findings)] if entries else []
+    summary = f"{len(entries)} bekräftelser med e-legitimation"
+    return [Verification(summary, findings)] if entries else []
 
 
-def _describe_fault(logged: dict[str, Any]) -> str:
+def _describe_evidence_problem(log_details: dict[str, Any]) -> str:
     from app.association.accounts.services import oidc  # noqa: PLC0415 -- see that module
 
     try:
-        evidence = json.loads(get_storage().get(logged["evidence_sha256"]))
+        evidence = json.loads(get_storage().get(log_details["evidence_sha256"]))
         provider = Provider(
             id="bevis",
             name=evidence["issuer"],
@@ -142,10 +144,10 @@ def _describe_fault(logged: dict[str, Any]) -> str:
         )
         confirmed_at = datetime.fromisoformat(evidence["confirmed_at"])
         token = oidc.verify_token(provider, evidence["id_token"], evidence["key"], confirmed_at)
-        identity = outside.judge_claims(
+        identity = outside.validate_claims(
             provider,
             token.claims,
-            nonce=outside.compute_nonce(evidence["salt"], logged["document_sha256"]),
+            nonce=outside.compute_nonce(evidence["salt"], log_details["document_sha256"]),
             begun_at=datetime.fromisoformat(evidence["begun_at"]),
         )
         return "" if identity.subject == evidence["subject"] else "gäller en annan person"

@@ -26,12 +26,12 @@ _TOKEN_BYTES = 32  # the length that the outbox recognises and encrypts
 def _may_create_login(session: Session, person: Person) -> bool:
     if person.user is not None:
         return not person.user.is_activated and person.user.closed_at is None
-    return queries.user_by_email(session, person.email) is None
+    return queries.find_user_by_email(session, person.email) is None
 
 
 def issue_link(session: Session, *, actor: Actor | None, person_id: int, target: str) -> str:
     """Return e-mail text with a link to ``target``, personal if the person has no login."""
-    person = queries.person_entity(session, person_id)
+    person = queries.get_person_entity(session, person_id)
     if not person.email or not _may_create_login(session, person):
         return absolute_url(target)
     # Logged as an invitation, since an approval of a payment names who gave its author a login.
@@ -39,12 +39,12 @@ def issue_link(session: Session, *, actor: Actor | None, person_id: int, target:
     is_first = session.scalar(select(EntryLink.id).filter_by(person_id=person.id).limit(1)) is None
     if actor is not None or is_first:
         sentence = f"skickade {person.name} en länk för att skapa ett konto"
-        sessions.note(session, actor, person, "invite", sentence, email=person.email)
+        sessions.record_audit(session, actor, person, "invite", sentence, email=person.email)
     token, now = secrets.token_urlsafe(_TOKEN_BYTES), clock.now()
     session.add(
         EntryLink(
             person_id=person.id,
-            email=domain.fold_email(person.email),
+            email=domain.normalize_email(person.email),
             token_hash=domain.hash_token(token),
             target=target,
             created_at=now,
@@ -57,7 +57,7 @@ def issue_link(session: Session, *, actor: Actor | None, person_id: int, target:
 
 def issue_link_by_address(session: Session, *, email: str, target: str) -> str:
     """Issue a link for the sole holder of an address; otherwise return the plain URL."""
-    address = domain.fold_email(email)
+    address = domain.normalize_email(email)
     owners = session.scalars(select(Person.id).where(func.lower(Person.email) == address)).all()
     if len(owners) != 1:
         return absolute_url(target)
@@ -77,7 +77,7 @@ def get_usable_link(session: Session, token: str) -> EntryLink:
     link = find_link(session, token)
     if (
         link is None
-        or link.email != domain.fold_email(link.person.email)
+        or link.email != domain.normalize_email(link.person.email)
         or not _may_create_login(session, link.person)
     ):
         raise DomainError("accounts.invitation_unknown")
@@ -107,5 +107,5 @@ def use_link(
     person = lock_usable_link(session, token).person
     user = services.set_first_password(session, person, password)
     sentence = "valde ett lösenord med en länk i ett e-postmeddelande"
-    sessions.note(session, sessions.actor_of(user), user, "use_invitation", sentence)
-    return sessions.admit(session, user, user_agent=user_agent)
+    sessions.record_audit(session, sessions.build_actor(user), user, "use_invitation", sentence)
+    return sessions.open_session_or_second_step(session, user, user_agent=user_agent)

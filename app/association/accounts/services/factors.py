@@ -6,7 +6,12 @@ from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
 from app.association.accounts import notifications, queries
-from app.association.accounts.domain import Purpose, clean_code, in_groups, key_address
+from app.association.accounts.domain import (
+    Purpose,
+    build_otpauth_uri,
+    format_in_groups,
+    normalize_code,
+)
 from app.association.accounts.models import LoginSession, Passkey, RecoveryCode, Totp
 from app.association.accounts.services import identities, passkeys, sessions, strong
 from app.kernel.core import clock
@@ -24,12 +29,12 @@ class AppKey:
     secret: str
 
 
-def describe_key(session: Session, secret: str, email: str) -> AppKey:
+def build_app_key(session: Session, secret: str, email: str) -> AppKey:
     import segno  # noqa: PLC0415 -- only here, and it takes memory
 
-    address = key_address(secret, issuer=queries.sender_name(session), email=email)
-    picture = segno.make(address, error="l").svg_data_uri(scale=5, border=3, light="#fff")
-    return AppKey(picture, address, in_groups(secret))
+    uri = build_otpauth_uri(secret, issuer=queries.get_sender_name(session), email=email)
+    qr_code = segno.make(uri, error="l").svg_data_uri(scale=5, border=3, light="#fff")
+    return AppKey(qr_code, uri, format_in_groups(secret))
 
 
 def begin_totp(session: Session, *, actor: Actor, password: str) -> None:
@@ -39,26 +44,26 @@ def begin_totp(session: Session, *, actor: Actor, password: str) -> None:
         DomainError: ``accounts.totp_exists``, or the password is wrong.
     """
     user = strong.confirm_password(session, actor=actor, password=password)
-    found = queries.second_factors(session, user.id)
-    if found.app_ready:
+    factors = queries.load_second_factors(session, user.id)
+    if factors.app_ready:
         raise DomainError("accounts.totp_exists")
-    _store_secret(session, user.id, strong.new_secret())
+    _store_secret(session, user.id, strong.generate_secret())
 
 
 def _store_secret(session: Session, user_id: int, secret: str) -> None:
     session.execute(delete(Totp).where(Totp.user_id == user_id))
-    session.add(Totp(user_id=user_id, secret=strong.hidden(secret), created_at=clock.now()))
+    session.add(Totp(user_id=user_id, secret=strong.encrypt_secret(secret), created_at=clock.now()))
     session.flush()
 
 
-def _waiting_app(session: Session, actor: Actor) -> Totp:
-    found = queries.second_factors(session, actor.user_id)
-    return db.or_404(None if found.app_ready else found.totp)
+def _get_unconfirmed_totp(session: Session, actor: Actor) -> Totp:
+    factors = queries.load_second_factors(session, actor.user_id)
+    return db.or_404(None if factors.app_ready else factors.totp)
 
 
-def waiting_secret(session: Session, *, actor: Actor) -> str:
+def get_unconfirmed_secret(session: Session, *, actor: Actor) -> str:
     """Return the base32 secret that awaits its first code; raises NotFound if none does."""
-    return strong.shown(_waiting_app(session, actor).secret)
+    return strong.decrypt_secret(_get_unconfirmed_totp(session, actor).secret)
 
 
 def confirm_totp(session: Session, *, actor: Actor, code: str) -> list[str]:
@@ -69,11 +74,13 @@ def confirm_totp(session: Session, *, actor: Actor, code: str) -> list[str]:
     Raises:
         DomainError: on ``code``, when it is not what the app shows.
     """
-    totp = _waiting_app(session, actor)
-    strong.use_app_code(session, totp, clean_code(code))
+    totp = _get_unconfirmed_totp(session, actor)
+    strong.use_app_code(session, totp, normalize_code(code))
     totp.confirmed_at = clock.now()
-    _log(session, actor, "add_totp", "lade till en autentiseringsapp för tvåstegsinloggning")
-    return _enrolled(session, actor)
+    _record_own_action(
+        session, actor, "add_totp", "lade till en autentiseringsapp för tvåstegsinloggning"
+    )
+    return _finish_enrolment(session, actor)
 
 
 def enrol_and_confirm(
@@ -93,8 +100,8 @@ def enrol_and_confirm(
         strong.confirm_password(session, actor=actor, password=password)
     _store_secret(session, actor.user_id, secret)
     codes = confirm_totp(session, actor=actor, code=code)
-    how = "login_totp" if password is None else "password_totp"
-    return strong.build_assurance(session, queries.user(session, actor.user_id), how), codes
+    method = "login_totp" if password is None else "password_totp"
+    return strong.build_assurance(session, queries.get_user(session, actor.user_id), method), codes
 
 
 def add_passkey(
@@ -106,32 +113,32 @@ def add_passkey(
         DomainError: the password is wrong, or what :func:`passkeys.keep_passkey` raises.
     """
     strong.confirm_password(session, actor=actor, password=password)
-    kept = passkeys.keep_passkey(session, actor=actor, name=name, credential=credential)
-    _log(session, actor, "add_passkey", f"lade till passnyckeln {kept.name}")
-    return _enrolled(session, actor)
+    passkey = passkeys.register_passkey(session, actor=actor, name=name, credential=credential)
+    _record_own_action(session, actor, "add_passkey", f"lade till passnyckeln {passkey.name}")
+    return _finish_enrolment(session, actor)
 
 
-def _enrolled(session: Session, actor: Actor) -> list[str]:
+def _finish_enrolment(session: Session, actor: Actor) -> list[str]:
     """Lift the limit on the user's sessions, and create recovery codes if none are left."""
     session.execute(
         update(LoginSession)
         .where(LoginSession.user_id == actor.user_id, LoginSession.limited)
         .values(limited=False)
     )
-    left = queries.second_factors(session, actor.user_id).recovery_codes
-    return [] if left else strong.new_recovery_codes(session, actor.user_id)
+    unused_code_count = queries.load_second_factors(session, actor.user_id).recovery_codes
+    return [] if unused_code_count else strong.create_recovery_codes(session, actor.user_id)
 
 
-def _confirmed(
+def _reauthenticate(
     session: Session, actor: Actor, *, password: str, code: str = "", assertion: str = ""
 ) -> int:
     """Check the password and a second factor or recovery code; return the user id."""
     user = strong.confirm_password(session, actor=actor, password=password)
-    strong.second_factor(session, user, code, assertion, purpose=Purpose.MANAGE)
+    strong.verify_second_factor(session, user, code, assertion, purpose=Purpose.MANAGE)
     return user.id
 
 
-def remove_totp(session: Session, /, *, actor: Actor, **shown: str) -> None:
+def remove_totp(session: Session, /, *, actor: Actor, **credentials: str) -> None:
     """Remove one's authenticator app; recovery codes go with the last factor.
 
     ``credentials`` is ``FactorForm.credentials``: the password, and a code or a passkey assertion.
@@ -139,51 +146,53 @@ def remove_totp(session: Session, /, *, actor: Actor, **shown: str) -> None:
     Raises:
         DomainError: the password, the code or the passkey's answer is wrong.
     """
-    user_id = _confirmed(session, actor, **shown)
+    user_id = _reauthenticate(session, actor, **credentials)
     session.execute(delete(Totp).where(Totp.user_id == user_id))
-    _log(session, actor, "remove_totp", "tog bort sin autentiseringsapp")
-    _without_factor(session, user_id)
+    _record_own_action(session, actor, "remove_totp", "tog bort sin autentiseringsapp")
+    _delete_orphaned_recovery_codes(session, user_id)
 
 
-def remove_passkey(session: Session, /, *, actor: Actor, passkey_id: int, **shown: str) -> None:
+def remove_passkey(
+    session: Session, /, *, actor: Actor, passkey_id: int, **credentials: str
+) -> None:
     """Remove one of the actor's passkeys; ``credentials`` as in :func:`remove_totp`.
 
     Raises:
         NotFound: it is nobody's, or somebody else's.
         DomainError: the password, the code or the passkey's answer is wrong.
     """
-    found = own_passkey(session, actor, passkey_id)
-    user_id = _confirmed(session, actor, **shown)
-    _log(session, actor, "remove_passkey", f"tog bort passnyckeln {found.name}")
-    session.delete(found)
+    passkey = get_own_passkey(session, actor, passkey_id)
+    user_id = _reauthenticate(session, actor, **credentials)
+    _record_own_action(session, actor, "remove_passkey", f"tog bort passnyckeln {passkey.name}")
+    session.delete(passkey)
     session.flush()
-    _without_factor(session, user_id)
+    _delete_orphaned_recovery_codes(session, user_id)
 
 
-def own_passkey(session: Session, actor: Actor, passkey_id: int) -> Passkey:
+def get_own_passkey(session: Session, actor: Actor, passkey_id: int) -> Passkey:
     """Return one of one's own passkeys; raises NotFound."""
-    found = session.get(Passkey, passkey_id)
-    if found is None or found.user_id != actor.user_id:
+    passkey = session.get(Passkey, passkey_id)
+    if passkey is None or passkey.user_id != actor.user_id:
         raise NotFound
-    return found
+    return passkey
 
 
-def _without_factor(session: Session, user_id: int) -> None:
+def _delete_orphaned_recovery_codes(session: Session, user_id: int) -> None:
     """Delete the user's recovery codes if no second factor remains."""
     session.expire_all()
-    if not queries.second_factors(session, user_id).enrolled:
+    if not queries.load_second_factors(session, user_id).enrolled:
         session.execute(delete(RecoveryCode).where(RecoveryCode.user_id == user_id))
 
 
-def renew_recovery_codes(session: Session, /, *, actor: Actor, **shown: str) -> list[str]:
+def renew_recovery_codes(session: Session, /, *, actor: Actor, **credentials: str) -> list[str]:
     """Replace the recovery codes with new ones; ``credentials`` as in :func:`remove_totp`.
 
     Raises:
         DomainError: the password, the code or the passkey's answer is wrong.
     """
-    user_id = _confirmed(session, actor, **shown)
-    _log(session, actor, "renew_recovery_codes", "skapade nya reservkoder")
-    return strong.new_recovery_codes(session, user_id)
+    user_id = _reauthenticate(session, actor, **credentials)
+    _record_own_action(session, actor, "renew_recovery_codes", "skapade nya reservkoder")
+    return strong.create_recovery_codes(session, user_id)
 
 
 def reset_second_factor(session: Session, *, actor: Actor | None, person_id: int) -> None:
@@ -196,25 +205,27 @@ def reset_second_factor(session: Session, *, actor: Actor | None, person_id: int
         DomainError: ``accounts.no_login`` when there is no login; ``accounts.cannot_reset_own``;
             ``accounts.nothing_to_reset``.
     """
-    person = queries.person_entity(session, person_id)
+    person = queries.get_person_entity(session, person_id)
     user = person.user
     if user is None:
         raise DomainError("accounts.no_login")
     if actor is not None and user.id == actor.user_id:
         raise DomainError("accounts.cannot_reset_own")
-    found = queries.second_factors(session, user.id)
-    if found.totp is None and not found.passkeys and not user.bindings:
+    factors = queries.load_second_factors(session, user.id)
+    if factors.totp is None and not factors.passkeys and not user.bindings:
         raise DomainError("accounts.nothing_to_reset")
     for model in (Totp, Passkey, RecoveryCode):
         session.execute(delete(model).where(model.user_id == user.id))
-    sessions.revoke_all(session, user.id)
+    sessions.revoke_all_sessions(session, user.id)
     identities.unbind_all(session, actor, user)
-    by = actor.name if actor else "Den som sköter servern"
+    actor_name = actor.name if actor else "Den som sköter servern"
     if user.password_hash is not None or not user.identities:  # it says to use the password
-        notifications.queue_factors_reset(session, user, by=by)
+        notifications.queue_factors_reset(session, user, by=actor_name)
     sentence = f"återställde tvåstegsinloggningen för {person.name}"
-    sessions.note(session, actor, person, "reset_second_factor", sentence)
+    sessions.record_audit(session, actor, person, "reset_second_factor", sentence)
 
 
-def _log(session: Session, actor: Actor, action: str, sentence: str) -> None:
-    sessions.note(session, actor, queries.user(session, actor.user_id), action, sentence)
+def _record_own_action(session: Session, actor: Actor, action: str, sentence: str) -> None:
+    sessions.record_audit(
+        session, actor, queries.get_user(session, actor.user_id), action, sentence
+    )

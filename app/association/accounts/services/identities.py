@@ -29,33 +29,37 @@ def log_in(
         raise DomainError("outside.unknown_eid" if provider.is_eid else "outside.unknown_account")
     if binding.accepted_at is None:
         raise DomainError("outside.awaits_office")
-    let_in = sessions.open_for if identity.has_two_factors else sessions.admit
-    return let_in(session, binding.user, user_agent=user_agent, opened_with=provider.kind)
+    open_session = (
+        sessions.open_session if identity.has_two_factors else sessions.open_session_or_second_step
+    )
+    return open_session(session, binding.user, user_agent=user_agent, opened_with=provider.kind)
 
 
 def confirm_owner(
     session: Session, login: queries.OpenSession, *, password: str, code: str, assertion: str
 ) -> None:
     """Reauthenticate the user before another login method is added."""
-    user = queries.user(session, login.user_id)
+    user = queries.get_user(session, login.user_id)
     if user.password_hash is not None:
-        strong.confirm_password(session, actor=sessions.actor_of(user), password=password)
+        strong.confirm_password(session, actor=sessions.build_actor(user), password=password)
     elif not login.is_fresh(clock.now()):
         raise DomainError("outside.stale_login")
     if queries.has_second_factor(session, user.id):
-        strong.second_factor(session, user, code, assertion, purpose=domain.Purpose.MANAGE)
+        strong.verify_second_factor(session, user, code, assertion, purpose=domain.Purpose.MANAGE)
 
 
 def add_password(session: Session, *, login: queries.OpenSession, password: str) -> None:
     """Give a first password to a login that has only been opened with an employer's account."""
-    user = queries.user(session, login.user_id)
+    user = queries.get_user(session, login.user_id)
     if user.password_hash is not None:
         raise DomainError("outside.has_password")
     if not login.is_fresh(clock.now()):
         raise DomainError("outside.stale_login")
     refuse_closed_password(user)
-    user.password_hash = strong.hash_new(password, user.person, user.email)
-    sessions.note(session, sessions.actor_of(user), user, "change_password", "valde ett lösenord")
+    user.password_hash = strong.hash_new_password(password, user.person, user.email)
+    sessions.record_audit(
+        session, sessions.build_actor(user), user, "change_password", "valde ett lösenord"
+    )
 
 
 def refuse_closed_password(user: User) -> None:
@@ -64,7 +68,7 @@ def refuse_closed_password(user: User) -> None:
             raise DomainError("outside.password_closed", provider=provider.name)
 
 
-def bind(
+def bind_identity(
     session: Session, user: User, provider: Provider, identity: Identity, origin: AttemptPurpose
 ) -> OutsideIdentity:
     """Bind the identity. An e-ID with another name than the person's waits for the office."""
@@ -84,19 +88,19 @@ def bind(
     )
     session.add(binding)
     session.flush()
-    actor = sessions.actor_of(user)
-    if provider.is_eid and not domain.same_person(user.person.name, identity.name):
+    actor = sessions.build_actor(user)
+    if provider.is_eid and not domain.matches_certified_name(user.person.name, identity.name):
         sentence = f"bad om att koppla {provider.name}, med ett annat namn än i personregistret"
-        sessions.note(session, actor, user.person, "request_identity", sentence)
+        sessions.record_audit(session, actor, user.person, "request_identity", sentence)
         notifications.queue_identity_pending(session, binding)
     else:
-        _accept(session, binding)
+        _accept_binding(session, binding)
         sentence = f"kopplade {provider.name} till sitt konto"
-        sessions.note(session, actor, user.person, "bind_identity", sentence)
+        sessions.record_audit(session, actor, user.person, "bind_identity", sentence)
     return binding
 
 
-def _accept(session: Session, binding: OutsideIdentity) -> None:
+def _accept_binding(session: Session, binding: OutsideIdentity) -> None:
     user, now = binding.user, clock.now()
     binding.accepted_at = now
     providers = queries.list_providers()
@@ -110,38 +114,38 @@ def _accept(session: Session, binding: OutsideIdentity) -> None:
     notifications.queue_identity_linked(session, binding)
 
 
-def approve(session: Session, *, actor: Actor, person_id: int, binding_id: int) -> None:
+def approve_binding(session: Session, *, actor: Actor, person_id: int, binding_id: int) -> None:
     """Accept a pending e-ID binding, after the office has compared the two names."""
     binding = queries.get_binding(session, person_id, binding_id)
     if binding.user_id == actor.user_id:
         raise DomainError("outside.cannot_approve_own")
     if binding.accepted_at is None:
-        _accept(session, binding)
+        _accept_binding(session, binding)
         person = binding.user.person
         sentence = f"godkände att e-legitimationen för {binding.name} kopplas till {person.name}"
-        sessions.note(session, actor, person, "approve_identity", sentence)
+        sessions.record_audit(session, actor, person, "approve_identity", sentence)
 
 
-def unbind(session: Session, *, actor: Actor, person_id: int, binding_id: int) -> None:
+def unbind_identity(session: Session, *, actor: Actor, person_id: int, binding_id: int) -> None:
     """End a binding, one's own or as the office."""
     binding = queries.get_binding(session, person_id, binding_id)
-    _end(session, actor, binding)
+    _end_binding(session, actor, binding)
     if binding.user_id == actor.user_id and not binding.user.is_activated:
         raise DomainError("outside.last_way_in")
 
 
 def unbind_all(session: Session, actor: Actor | None, user: User) -> None:
     for binding in user.bindings:
-        _end(session, actor, binding)
+        _end_binding(session, actor, binding)
 
 
-def _end(session: Session, actor: Actor | None, binding: OutsideIdentity) -> None:
+def _end_binding(session: Session, actor: Actor | None, binding: OutsideIdentity) -> None:
     binding.ended_at = clock.now()
     if binding.accepted_at is not None:
         _revoke_sessions(session, binding.user_id, binding.kind)
     person = binding.user.person
     sentence = f"tog bort kopplingen till {binding.provider_name} för {person.name}"
-    sessions.note(session, actor, person, "unbind_identity", sentence)
+    sessions.record_audit(session, actor, person, "unbind_identity", sentence)
     notifications.queue_identity_unlinked(
         session, binding, by=actor.name if actor else audit_log.SYSTEM_NAME
     )
@@ -149,5 +153,5 @@ def _end(session: Session, actor: Actor | None, binding: OutsideIdentity) -> Non
 
 def _revoke_sessions(session: Session, user_id: int, kind: ProviderKind) -> None:
     for model, column in ((LoginSession, "revoked_at"), (PendingLogin, "consumed_at")):
-        opened = update(model).filter_by(user_id=user_id, opened_with=kind, **{column: None})
-        session.execute(opened.values({column: clock.now()}))
+        statement = update(model).filter_by(user_id=user_id, opened_with=kind, **{column: None})
+        session.execute(statement.values({column: clock.now()}))

@@ -11,32 +11,34 @@ from app.association.accounts.services import entry_links, identities, sessions,
 from app.kernel.core import clock
 
 
-def find_guarded_login(session: Session, kind: AttemptPurpose, token: str) -> User | None:
+def find_login_with_second_factor(
+    session: Session, kind: AttemptPurpose, token: str
+) -> User | None:
     """Return the link's login if it has a second factor. Refuses a link that cannot be used."""
     user: User | None
     if kind is AttemptPurpose.INVITATION:
-        user = services.usable_invitation(session, token).user
+        user = services.get_usable_invitation(session, token).user
     else:
         user = entry_links.get_usable_link(session, token).person.user
     return user if user and queries.has_second_factor(session, user.id) else None
 
 
 def confirm_factor(session: Session, user: User, *, code: str, assertion: str) -> None:
-    strong.second_factor(session, user, code, assertion, purpose=Purpose.LOGIN)
+    strong.verify_second_factor(session, user, code, assertion, purpose=Purpose.LOGIN)
 
 
-def bind(
+def bind_with_link(
     session: Session, kind: AttemptPurpose, token: str, provider: Provider, identity: Identity
 ) -> OutsideIdentity:
     """Consume an e-mailed link to bind an identity, and close the login's other sessions."""
     if kind is AttemptPurpose.INVITATION:
-        invitation = services.usable_invitation(session, token)
+        invitation = services.get_usable_invitation(session, token)
         invitation.consumed_at, user = clock.now(), invitation.user
     else:
         link = entry_links.lock_usable_link(session, token)
         link.expires_at, user = clock.now(), services.ensure_login(session, link.person)
-    binding = identities.bind(session, user, provider, identity, kind)
-    sessions.revoke_all(session, user.id)
+    binding = identities.bind_identity(session, user, provider, identity, kind)
+    sessions.revoke_all_sessions(session, user.id)
     sentence = f"använde sin inbjudan med {provider.name}"
-    sessions.note(session, sessions.actor_of(user), user, "use_invitation", sentence)
+    sessions.record_audit(session, sessions.build_actor(user), user, "use_invitation", sentence)
     return binding

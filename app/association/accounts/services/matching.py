@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries
-from app.association.accounts.domain import fold_email
+from app.association.accounts.domain import normalize_email
 from app.association.accounts.queries import PersonRow
 from app.association.accounts.services import PersonFacts, create_person
 from app.association.organisation import queries as organisation
@@ -73,7 +73,7 @@ def match_typed_person(
     people: Sequence[PersonRow], name: str, email: str, answer: str = ""
 ) -> Match:
     """Match as an import does, but also ask when the address is somebody else's."""
-    match, holders = match_person(people, name, email, answer), list_holders(people, email)
+    match, holders = match_person(people, name, email, answer), list_address_holders(people, email)
     if not holders or match.person in holders:
         return match
     by_name = match.namesakes or filter(None, [match.person])
@@ -83,9 +83,9 @@ def match_typed_person(
     return Match(chosen, candidates, is_settled, is_by_address=True)
 
 
-def list_holders(people: Sequence[PersonRow], email: str) -> list[PersonRow]:
+def list_address_holders(people: Sequence[PersonRow], email: str) -> list[PersonRow]:
     """List the people with this e-mail address, in the register or as their login."""
-    return [row for row in people if fold_email(email) in row.addresses]
+    return [row for row in people if normalize_email(email) in row.addresses]
 
 
 def _drop_rejected(candidates: Sequence[PersonRow], answer: str) -> list[PersonRow]:
@@ -101,7 +101,7 @@ def find_by_address_and_name(
     people: Sequence[PersonRow], name: str, email: str
 ) -> PersonRow | None:
     """Find the person with this address and roughly this name; addresses may be shared."""
-    words, address = _strip_accents(_split_name(name)), fold_email(email)
+    words, address = _strip_accents(_split_name(name)), normalize_email(email)
     for row in people:
         if address in row.addresses:
             stored = _strip_accents(_split_name(row.name))
@@ -128,7 +128,7 @@ def find_or_create_person(
 ) -> int:
     """Return the person's id; raises DomainError while the office has to choose."""
     matcher = match_typed_person if is_typed else match_person
-    match = matcher(queries.people(session), facts.name, facts.email, answer)
+    match = matcher(queries.list_people(session), facts.name, facts.email, answer)
     if not match.is_settled:
         raise match.to_error()
     return (match.person or create_person(session, actor=actor, facts=facts)).id
@@ -141,10 +141,10 @@ def find_mailbox_owner(session: Session, email: str) -> PersonRow | None:
         DomainError: ``accounts.address_reserved`` when the address is shared or its owner has a
             seat. Mailboxes are shared, so only the office hands out such a login.
     """
-    owners = list_holders(queries.people(session), email)
+    owners = list_address_holders(queries.list_people(session), email)
     if not owners:
         return None
-    seats = organisation.every_seat_of(session, owners[0].id)
+    seats = organisation.list_person_seats(session, owners[0].id)
     today = clock.today()
     has_seat = any(
         seat.role is not Role.APPLICANT and (seat.valid_to or today) >= today for seat in seats

@@ -27,7 +27,7 @@ from joserfc import jwk, jws, jwt
 from joserfc.errors import InvalidKeyIdError, JoseError
 
 from app.association.accounts.domain.outside import CLOCK_SKEW
-from app.association.accounts.domain.providers import Provider, is_safe_address
+from app.association.accounts.domain.providers import Provider, is_secure_url
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError
 
@@ -123,7 +123,7 @@ class Client:
         key = self._credential
         return [] if isinstance(key, str) else [key.as_dict(private=False)]
 
-    def build_address(
+    def build_authorization_url(
         self,
         *,
         state: str,
@@ -149,7 +149,7 @@ class Client:
         }
         scopes = metadata.get("scopes_supported") or ()
         if self.provider.is_eid:
-            parameters |= self._ask_for_eid(scopes, subjects)
+            parameters |= self._build_eid_parameters(scopes, subjects)
         if isinstance(self._credential, str) or not metadata.get("request_parameter_supported"):
             query = {
                 name: value if isinstance(value, str) else json.dumps(value)
@@ -157,17 +157,21 @@ class Client:
             }
         else:
             if bound_to:
-                parameters |= _ask_for_signature(scopes, parameters["scope"], bound_to, statement)
+                parameters |= _build_signature_parameters(
+                    scopes, parameters["scope"], bound_to, statement
+                )
             query = {name: parameters[name] for name in ("client_id", "response_type", "scope")}
             sender = {"iss": self.provider.client, "aud": self.provider.issuer}
             key = self._credential
             header = {"alg": key.alg, "kid": key.kid}
             query["request"] = jwt.encode(
-                header, parameters | sender | _lifetime(), key, _ALGORITHMS
+                header, parameters | sender | _build_lifetime_claims(), key, _ALGORITHMS
             )
         return str(add_params_to_uri(metadata["authorization_endpoint"], query))
 
-    def _ask_for_eid(self, scopes: Sequence[str], subjects: Sequence[str]) -> dict[str, Any]:
+    def _build_eid_parameters(
+        self, scopes: Sequence[str], subjects: Sequence[str]
+    ) -> dict[str, Any]:
         claims: dict[str, Any] = dict.fromkeys(("name", "given_name", "family_name"))
         claims["auth_time"] = {"essential": True}
         if len(subjects) == 1:
@@ -215,7 +219,9 @@ class Client:
         metadata = self._get_discovery().metadata
         if not isinstance(self._credential, str):
             endpoint = metadata["token_endpoint"]
-            return PrivateKeyJWT(endpoint, claims=_lifetime(), alg=self._credential.alg)
+            return PrivateKeyJWT(
+                endpoint, claims=_build_lifetime_claims(), alg=self._credential.alg
+            )
         methods = metadata.get("token_endpoint_auth_methods_supported") or ()
         return "client_secret_post" if "client_secret_post" in methods else "client_secret_basic"
 
@@ -249,11 +255,15 @@ class Client:
         issuer = self.provider.issuer
         metadata = self._fetch_json(f"{issuer.rstrip('/')}/.well-known/openid-configuration")
         if metadata.get("issuer") != issuer:
-            raise self._fail(f"Tjänsten anger issuer {metadata.get('issuer')!r}, inte {issuer!r}.")
+            raise self._log_unavailable(
+                f"Tjänsten anger issuer {metadata.get('issuer')!r}, inte {issuer!r}."
+            )
         is_loopback = issuer.startswith("http://")  # judged at start
         for name in _ENDPOINTS:
-            if not is_safe_address(str(metadata.get(name)), allow_loopback=is_loopback):
-                raise self._fail(f"Tjänstens {name} är ingen adress som börjar med https://.")
+            if not is_secure_url(str(metadata.get(name)), allow_loopback=is_loopback):
+                raise self._log_unavailable(
+                    f"Tjänstens {name} är ingen adress som börjar med https://."
+                )
         return metadata
 
     def _fetch_keys(self, metadata: Mapping[str, Any]) -> jwk.KeySet:
@@ -261,21 +271,21 @@ class Client:
         try:
             return jwk.KeySet.import_key_set(keys)
         except _MALFORMED as error:
-            raise self._fail(
+            raise self._log_unavailable(
                 f"{metadata['jwks_uri']} har inga nycklar som går att läsa."
             ) from error
 
-    def _fetch_json(self, address: str) -> dict[str, Any]:
+    def _fetch_json(self, url: str) -> dict[str, Any]:
         def fetch() -> dict[str, Any]:
             with requests.Session() as session:
                 session.trust_env = False
-                response = session.get(address, timeout=TIME_LIMIT, allow_redirects=False)
+                response = session.get(url, timeout=TIME_LIMIT, allow_redirects=False)
                 response.raise_for_status()
                 return dict(response.json())
 
-        return self._call(address, fetch)
+        return self._call(url, fetch)
 
-    def _call(self, address: str, work: Callable[[], T]) -> T:
+    def _call(self, url: str, work: Callable[[], T]) -> T:
         """Run a call for at most ``TIME_LIMIT``; requests' timeout is per read and skips DNS."""
         future: Future[T] = Future()
 
@@ -289,29 +299,35 @@ class Client:
         try:
             return future.result(TIME_LIMIT)
         except (TimeoutError, requests.Timeout) as error:
-            raise self._fail(f"{address} svarar inte i tid.") from error
+            raise self._log_unavailable(f"{url} svarar inte i tid.") from error
         except requests.exceptions.SSLError as error:
-            raise self._fail(f"{address} har ett certifikat som inte går att lita på.") from error
+            raise self._log_unavailable(
+                f"{url} har ett certifikat som inte går att lita på."
+            ) from error
         except requests.ConnectionError as error:
-            raise self._fail(f"{address} går inte att nå.") from error
+            raise self._log_unavailable(f"{url} går inte att nå.") from error
         except (requests.RequestException, ValueError, TypeError) as error:
-            raise self._fail(f"{address} svarar inte enligt OpenID Connect ({error}).") from error
+            raise self._log_unavailable(
+                f"{url} svarar inte enligt OpenID Connect ({error})."
+            ) from error
 
-    def _fail(self, cause: str) -> UnavailableError:
+    def _log_unavailable(self, cause: str) -> UnavailableError:
         log.warning("[%s] %s", self.provider.id, cause)
         return UnavailableError(self.provider, cause)
 
 
-def _lifetime() -> dict[str, int]:
+def _build_lifetime_claims() -> dict[str, int]:
     now = int(clock.now().timestamp())
     return {"iat": now, "exp": now + _REQUEST_SECONDS}
 
 
-def _ask_for_signature(
-    offered: Sequence[str], scope: str, bound_to: str, statement: str
+def _build_signature_parameters(
+    supported_scopes: Sequence[str], scope: str, bound_to: str, statement: str
 ) -> dict[str, Any]:
     """Use the Swedish Signature Extension where it is offered, so that the signer sees a text."""
-    sign_scope = next((name for name in (_SIGN_SCOPE, _APPROVAL_SCOPE) if name in offered), None)
+    sign_scope = next(
+        (name for name in (_SIGN_SCOPE, _APPROVAL_SCOPE) if name in supported_scopes), None
+    )
     if sign_scope is None:
         return {}
     message = base64.b64encode(statement.encode()).decode()

@@ -19,7 +19,7 @@ from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries
-from app.association.accounts.domain import CHALLENGE_LIFE, Purpose, challenge_of
+from app.association.accounts.domain import CHALLENGE_LIFE, Purpose, compute_challenge
 from app.association.accounts.models import Passkey, PasskeyChallenge, User
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -36,17 +36,17 @@ _NAME = 60  # characters
 _SITE = "Klubba"
 
 
-def _site() -> tuple[str, str]:
+def _get_relying_party() -> tuple[str, str]:
     """Return the relying party's id and origin: the host and the address of KLUBBA_URL."""
     parts = urlsplit(settings().base_url)
     return parts.hostname or "", f"{parts.scheme}://{parts.netloc}"
 
 
-def _ask(session: Session, user_id: int, purpose: Purpose, bound_to: str) -> bytes:
+def _create_challenge(session: Session, user_id: int, purpose: Purpose, bound_to: str) -> bytes:
     from webauthn.helpers import bytes_to_base64url  # noqa: PLC0415 -- see the module
 
     nonce = secrets.token_bytes(_NONCE)
-    challenge = challenge_of(nonce, bound_to)
+    challenge = compute_challenge(nonce, bound_to)
     session.add(
         PasskeyChallenge(
             user_id=user_id,
@@ -61,11 +61,14 @@ def _ask(session: Session, user_id: int, purpose: Purpose, bound_to: str) -> byt
     return challenge
 
 
-def _described(passkeys: list[Passkey]) -> list[PublicKeyCredentialDescriptor]:
+def _build_descriptors(passkeys: list[Passkey]) -> list[PublicKeyCredentialDescriptor]:
     from webauthn import base64url_to_bytes  # noqa: PLC0415 -- see the module
     from webauthn.helpers.structs import PublicKeyCredentialDescriptor  # noqa: PLC0415
 
-    return [PublicKeyCredentialDescriptor(id=base64url_to_bytes(p.credential_id)) for p in passkeys]
+    return [
+        PublicKeyCredentialDescriptor(id=base64url_to_bytes(passkey.credential_id))
+        for passkey in passkeys
+    ]
 
 
 def begin_assertion(session: Session, user_id: int, purpose: Purpose, bound_to: str = "") -> str:
@@ -79,13 +82,13 @@ def begin_assertion(session: Session, user_id: int, purpose: Purpose, bound_to: 
     """
     from webauthn import generate_authentication_options, options_to_json  # noqa: PLC0415
 
-    found = list(queries.second_factors(session, user_id).passkeys)
-    if not found:
+    passkeys = list(queries.load_second_factors(session, user_id).passkeys)
+    if not passkeys:
         raise DomainError("accounts.no_second_factor")
     options = generate_authentication_options(
-        rp_id=_site()[0],
-        challenge=_ask(session, user_id, purpose, bound_to),
-        allow_credentials=_described(found),
+        rp_id=_get_relying_party()[0],
+        challenge=_create_challenge(session, user_id, purpose, bound_to),
+        allow_credentials=_build_descriptors(passkeys),
     )
     return options_to_json(options)
 
@@ -100,7 +103,7 @@ def check_assertion(
     """
     from webauthn import base64url_to_bytes, verify_authentication_response  # noqa: PLC0415
 
-    credential = _read(assertion)
+    credential = _parse_credential(assertion)
     passkey = session.scalar(
         select(Passkey)
         .where(Passkey.user_id == user.id, Passkey.credential_id == str(credential.get("id")))
@@ -108,10 +111,10 @@ def check_assertion(
     )
     if passkey is None:
         raise DomainError("accounts.wrong_passkey")
-    verified = _verified(
+    verified = _verify_response(
         verify_authentication_response,
         credential,
-        _take(session, user.id, credential, purpose, bound_to),
+        _consume_challenge(session, user.id, credential, purpose, bound_to),
         credential_public_key=base64url_to_bytes(passkey.public_key),
         credential_current_sign_count=passkey.sign_count,
     )
@@ -119,31 +122,31 @@ def check_assertion(
     passkey.last_used_at = clock.now()
 
 
-def _verified(
-    verify: Callable[..., V], credential: dict[str, Any], challenge: bytes, **more: Any
+def _verify_response(
+    verify: Callable[..., V], credential: dict[str, Any], challenge: bytes, **options: Any
 ) -> V:
     """Run a webauthn verifier against our challenge, host and origin."""
     from webauthn.helpers.exceptions import WebAuthnException  # noqa: PLC0415 -- see the module
 
-    host, origin = _site()
-    asked = {"expected_challenge": challenge, "expected_rp_id": host, "expected_origin": origin}
+    host, origin = _get_relying_party()
+    expected = {"expected_challenge": challenge, "expected_rp_id": host, "expected_origin": origin}
     try:
-        return verify(credential=credential, **asked, **more)
+        return verify(credential=credential, **expected, **options)
     except (WebAuthnException, ValueError):
         raise DomainError("accounts.wrong_passkey") from None
 
 
-def _read(text: str) -> dict[str, Any]:
+def _parse_credential(text: str) -> dict[str, Any]:
     try:
-        read = json.loads(text)
+        credential = json.loads(text)
     except ValueError:
-        read = None
-    if not isinstance(read, dict):
+        credential = None
+    if not isinstance(credential, dict):
         raise DomainError("accounts.wrong_passkey")
-    return read
+    return credential
 
 
-def _asked_in(credential: dict[str, Any]) -> str:
+def _read_challenge(credential: dict[str, Any]) -> str:
     """Return the base64url challenge named in a credential's client data."""
     from webauthn import base64url_to_bytes  # noqa: PLC0415 -- see the module
 
@@ -154,7 +157,7 @@ def _asked_in(credential: dict[str, Any]) -> str:
         raise DomainError("accounts.wrong_passkey") from None
 
 
-def _take(
+def _consume_challenge(
     session: Session, user_id: int, credential: dict[str, Any], purpose: Purpose, bound_to: str
 ) -> bytes:
     """Consume the matching stored challenge and return the bytes that must be signed."""
@@ -162,7 +165,7 @@ def _take(
     nonce = session.scalar(
         update(PasskeyChallenge)
         .where(
-            PasskeyChallenge.challenge == _asked_in(credential),
+            PasskeyChallenge.challenge == _read_challenge(credential),
             PasskeyChallenge.user_id == user_id,
             PasskeyChallenge.purpose == purpose,
             PasskeyChallenge.bound_to == bound_to,
@@ -174,7 +177,7 @@ def _take(
     )
     if nonce is None:
         raise DomainError("accounts.passkey_lapsed")
-    return challenge_of(bytes.fromhex(nonce), bound_to)
+    return compute_challenge(bytes.fromhex(nonce), bound_to)
 
 
 def begin_registration(session: Session, *, actor: Actor) -> str:
@@ -182,24 +185,24 @@ def begin_registration(session: Session, *, actor: Actor) -> str:
     from webauthn import generate_registration_options, options_to_json  # noqa: PLC0415
     from webauthn.helpers.structs import AuthenticatorSelectionCriteria, ResidentKeyRequirement  # noqa: PLC0415 -- see the module
 
-    user = queries.user(session, actor.user_id)
-    held = list(queries.second_factors(session, user.id).passkeys)
+    user = queries.get_user(session, actor.user_id)
+    passkeys = list(queries.load_second_factors(session, user.id).passkeys)
     options = generate_registration_options(
-        rp_id=_site()[0],
+        rp_id=_get_relying_party()[0],
         rp_name=_SITE,
         user_id=f"klubba-{user.id}".encode(),
         user_name=user.email,
         user_display_name=user.person.name,
-        challenge=_ask(session, user.id, Purpose.REGISTER, ""),
+        challenge=_create_challenge(session, user.id, Purpose.REGISTER, ""),
         authenticator_selection=AuthenticatorSelectionCriteria(
             resident_key=ResidentKeyRequirement.DISCOURAGED
         ),
-        exclude_credentials=_described(held),
+        exclude_credentials=_build_descriptors(passkeys),
     )
     return options_to_json(options)
 
 
-def keep_passkey(session: Session, *, actor: Actor, name: str, credential: str) -> Passkey:
+def register_passkey(session: Session, *, actor: Actor, name: str, credential: str) -> Passkey:
     """Verify a newly created passkey and store its public key.
 
     Raises:
@@ -212,13 +215,13 @@ def keep_passkey(session: Session, *, actor: Actor, name: str, credential: str) 
     name = name.strip()[:_NAME]
     if not name:
         raise DomainError("accounts.passkey_unnamed", field="name")
-    made = _read(credential)
-    challenge = _take(session, actor.user_id, made, Purpose.REGISTER, "")
-    verified = _verified(verify_registration_response, made, challenge)
+    response = _parse_credential(credential)
+    challenge = _consume_challenge(session, actor.user_id, response, Purpose.REGISTER, "")
+    verified = _verify_response(verify_registration_response, response, challenge)
     credential_id = bytes_to_base64url(verified.credential_id)
     if session.scalar(select(Passkey.id).where(Passkey.credential_id == credential_id)):
         raise DomainError("accounts.passkey_taken")
-    kept = Passkey(
+    passkey = Passkey(
         user_id=actor.user_id,
         credential_id=credential_id,
         public_key=bytes_to_base64url(verified.credential_public_key),
@@ -226,6 +229,6 @@ def keep_passkey(session: Session, *, actor: Actor, name: str, credential: str) 
         name=name,
         created_at=clock.now(),
     )
-    session.add(kept)
+    session.add(passkey)
     session.flush()
-    return kept
+    return passkey

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, cast
 from app.association.accounts.domain.providers import (
     EXPIRY_WARNING,
     Provider,
-    list_faults,
+    list_config_errors,
     parse_providers,
 )
 from app.config import Settings, SettingsError
@@ -38,19 +38,23 @@ def load_clients(settings: Settings) -> dict[str, Client]:
     try:
         sections = tomllib.loads(path.read_text("utf-8-sig"))
     except UnicodeDecodeError:
-        raise _refuse(path, "filen har fel teckenkodning. Spara den som UTF-8.") from None
+        raise _build_settings_error(
+            path, "filen har fel teckenkodning. Spara den som UTF-8."
+        ) from None
     except (OSError, ValueError) as error:
-        raise _refuse(path, f"filen går inte att läsa som TOML ({error}). Rätta den.") from None
-    if faults := list_faults(sections, production=settings.production):
-        raise _refuse(path, " ".join(faults))
+        raise _build_settings_error(
+            path, f"filen går inte att läsa som TOML ({error}). Rätta den."
+        ) from None
+    if errors := list_config_errors(sections, production=settings.production):
+        raise _build_settings_error(path, " ".join(errors))
     return {
         provider.id: _build_client(provider, path, settings.base_url)
         for provider in parse_providers(sections)
     }
 
 
-def _refuse(path: Path, fault: str) -> SettingsError:
-    return SettingsError(f"KLUBBA_LOGIN={path}: {fault}")
+def _build_settings_error(path: Path, problem: str) -> SettingsError:
+    return SettingsError(f"KLUBBA_LOGIN={path}: {problem}")
 
 
 def _build_client(provider: Provider, path: Path, base_url: str) -> Client:
@@ -61,18 +65,22 @@ def _build_client(provider: Provider, path: Path, base_url: str) -> Client:
     try:
         content = file.read_bytes()
     except PermissionError:
-        raise _refuse(path, f"{place} får programmets användare inte läsa.") from None
+        raise _build_settings_error(path, f"{place} får programmets användare inte läsa.") from None
     except OSError:
-        raise _refuse(path, f"{place} finns inte. Rätta sökvägen.") from None
+        raise _build_settings_error(path, f"{place} finns inte. Rätta sökvägen.") from None
     return_url = f"{base_url.rstrip('/')}{PATH}/{provider.id}/svar"
     if provider.key:
         if (key := oidc.load_private_key(content)) is None:
-            wanted = "en privat nyckel i PEM utan lösenord: RSA med minst 2048 bitar, eller P-256"
-            raise _refuse(path, f"{place} ska innehålla {wanted}.")
+            expected_content = (
+                "en privat nyckel i PEM utan lösenord: RSA med minst 2048 bitar, eller P-256"
+            )
+            raise _build_settings_error(path, f"{place} ska innehålla {expected_content}.")
         return oidc.Client(provider, return_url, key)
     secret = content.decode("utf-8-sig", errors="replace").strip()
     if not (secret and secret.isascii() and secret.isprintable()):
-        raise _refuse(path, f"{place} ska innehålla hemligheten på en rad, sparad som UTF-8.")
+        raise _build_settings_error(
+            path, f"{place} ska innehålla hemligheten på en rad, sparad som UTF-8."
+        )
     return oidc.Client(provider, return_url, secret)
 
 
@@ -92,25 +100,25 @@ def check_providers() -> Iterator[CheckResult]:
     """
     clients = _get_clients().values()
     with ThreadPoolExecutor(max(1, len(clients))) as pool:
-        yield from pool.map(_check_answer, clients)
+        yield from pool.map(_check_reachable, clients)
     for provider in (client.provider for client in clients):
         if provider.expires and provider.expires - clock.today() <= EXPIRY_WARNING:
-            what = "Nyckeln" if provider.key else "Hemligheten"
+            credential_label = "Nyckeln" if provider.key else "Hemligheten"
             verb = "gick" if provider.expires < clock.today() else "går"
-            sentence = f"{what} för {provider.name} {verb} ut {provider.expires}."
+            message = f"{credential_label} för {provider.name} {verb} ut {provider.expires}."
             advice = f"Byt den, ändra expires under [{provider.id}] i KLUBBA_LOGIN och starta om."
-            yield CheckResult(_PART, HealthState.WARNING, sentence, advice)
+            yield CheckResult(_PART, HealthState.WARNING, message, advice)
 
 
-def _check_answer(client: Client) -> CheckResult:
+def _check_reachable(client: Client) -> CheckResult:
     from app.association.accounts.services import oidc  # noqa: PLC0415 -- see that module
 
     provider = client.provider
     try:
         client.discover()
     except oidc.UnavailableError as error:
-        sentence = f"Tjänsten för {provider.name} går inte att använda. {error.cause}"
+        message = f"Tjänsten för {provider.name} går inte att använda. {error.cause}"
         advice = f"Kontrollera issuer under [{provider.id}] i KLUBBA_LOGIN, och fråga leverantören."
-        return CheckResult(_PART, HealthState.WARNING, sentence, advice)
-    sentence = f"Tjänsten för {provider.name} svarar. Returadress: {client.return_url}"
-    return CheckResult(_PART, HealthState.OK, sentence)
+        return CheckResult(_PART, HealthState.WARNING, message, advice)
+    message = f"Tjänsten för {provider.name} svarar. Returadress: {client.return_url}"
+    return CheckResult(_PART, HealthState.OK, message)

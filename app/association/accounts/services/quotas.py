@@ -13,17 +13,17 @@ from app.kernel.core.limits import Limit
 EVERYBODY = ""  # for a limit on the whole installation
 
 
-def spend(session: Session, limit: Limit, who: object) -> None:
+def spend(session: Session, limit: Limit, subject: object) -> None:
     """Count one use of a rate limit, within the transaction; raises LimitReached."""
-    key, now = f"{limit.name}:{hash_token(str(who))}", clock.now()
-    limit.check(queries.failures(session, key, since=now - limit.window))
+    key, now = f"{limit.name}:{hash_token(str(subject))}", clock.now()
+    limit.check(queries.list_failure_times(session, key, since=now - limit.window))
     session.add(LoginAttempt(key=key, at=now))
 
 
-def try_spend(session: Session, limit: Limit, who: object) -> bool:
+def try_spend(session: Session, limit: Limit, subject: object) -> bool:
     """Count one use and return False at the limit, where an error would reveal a login."""
     try:
-        spend(session, limit, who)
+        spend(session, limit, subject)
     except LimitReached:
         return False
     return True

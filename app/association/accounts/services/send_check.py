@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries
-from app.association.accounts.domain import fold_email
+from app.association.accounts.domain import normalize_email
 from app.association.accounts.queries import LoginState
 from app.kernel.core.settings import has_public_address, settings
 
@@ -38,18 +38,20 @@ def check_before_send(
     ``names_by_address`` are further recipients who need a login but are known only by address.
     """
     recipient_ids = set(person_ids)
-    people = queries.people(session) if recipient_ids or names_by_address else ()
-    active = {person.email.casefold() for person in people if person.login is LoginState.ACTIVE}
-    strangers = tuple(
+    people = queries.list_people(session) if recipient_ids or names_by_address else ()
+    active_emails = {
+        person.email.casefold() for person in people if person.login is LoginState.ACTIVE
+    }
+    names_without_login = tuple(
         name
         for address, name in (names_by_address or {}).items()
-        if address.casefold() not in active
+        if address.casefold() not in active_emails
     )
     recipients = [person for person in people if person.id in recipient_ids]
     logins = {person.login_email for person in people}
 
     def gets_entry_link(person: queries.PersonRow) -> bool:
-        is_free = person.login is LoginState.NONE and fold_email(person.email) not in logins
+        is_free = person.login is LoginState.NONE and normalize_email(person.email) not in logins
         return with_entry_links and (is_free or person.login is LoginState.INVITED)
 
     return SendCheck(
@@ -64,5 +66,5 @@ def check_before_send(
             and person.id not in with_own_link
             and not gets_entry_link(person)
         )
-        + strangers,
+        + names_without_login,
     )

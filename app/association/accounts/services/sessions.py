@@ -23,14 +23,14 @@ from app.kernel.core.actor import OFFICE_ROLES, Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 
-_KEPT = timedelta(days=90)  # lapsed sessions and counted failures are of no use after that
-_AGENT = 300  # characters
+_RETENTION = timedelta(days=90)  # lapsed sessions and counted failures are of no use after that
+_MAX_USER_AGENT_LENGTH = 300  # characters
 _OPENED_WITH: dict[ProviderKind | None, str] = {
     ProviderKind.EID: " (e-legitimation)",
     ProviderKind.ENTRA: " (arbetsgivarens konto)",
 }
 
-note = audit_log.Recorder("accounts")
+record_audit = audit_log.Recorder("accounts")
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,32 +66,36 @@ def login(
             login; ``accounts.too_many_failures`` after 5 tries per login or 20 per address, in a
             browser that the login has been opened with after 5 there.
     """
-    user = queries.user_by_email(session, email)
-    allowed = strong.login_limits(domain.fold_email(email), address, user, browser)
-    strong.refuse_too_many(session, allowed)
-    if not strong.fits(user, password) or user is None:
-        strong.count_failure(session, allowed)
+    user = queries.find_user_by_email(session, email)
+    limits = strong.build_login_limits(domain.normalize_email(email), address, user, browser)
+    strong.require_below_failure_limit(session, limits)
+    if not strong.verify_password(user, password) or user is None:
+        strong.record_failure(session, limits)
         raise DomainError("accounts.wrong_login")
-    strong.renew(user, password)
-    strong.forget_failures(session, allowed)
-    return admit(session, user, user_agent=user_agent)
+    strong.rehash_if_needed(user, password)
+    strong.clear_failures(session, limits)
+    return open_session_or_second_step(session, user, user_agent=user_agent)
 
 
-def admit(
+def open_session_or_second_step(
     session: Session, user: User, *, user_agent: str, opened_with: ProviderKind | None = None
 ) -> SignedInAs | SecondStep:
     """After the first factor, open a session or require the second, as the settings say."""
-    rule = organisation.login_factor(session)
+    rule = organisation.get_login_factor(session)
     enrolled = queries.has_second_factor(session, user.id)
-    if domain.second_factor_needed(rule, enrolled=enrolled):
-        return _pend(session, user, opened_with)
-    seats = organisation.seats_of_person(session, user.person_id, clock.today())
-    office = any(role in OFFICE_ROLES for role, _ in seats)
-    limited = domain.must_enrol(rule, enrolled=enrolled, office=office)
-    return open_for(session, user, user_agent=user_agent, limited=limited, opened_with=opened_with)
+    if domain.needs_second_factor(rule, enrolled=enrolled):
+        return _create_pending_login(session, user, opened_with)
+    seats = organisation.get_person_roles(session, user.person_id, clock.today())
+    is_office_user = any(role in OFFICE_ROLES for role, _ in seats)
+    limited = domain.must_enrol(rule, enrolled=enrolled, office=is_office_user)
+    return open_session(
+        session, user, user_agent=user_agent, limited=limited, opened_with=opened_with
+    )
 
 
-def _pend(session: Session, user: User, opened_with: ProviderKind | None) -> SecondStep:
+def _create_pending_login(
+    session: Session, user: User, opened_with: ProviderKind | None
+) -> SecondStep:
     token = secrets.token_urlsafe(32)
     session.add(
         PendingLogin(
@@ -105,22 +109,22 @@ def _pend(session: Session, user: User, opened_with: ProviderKind | None) -> Sec
     return SecondStep(token)
 
 
-def waiting_login(session: Session, token: str) -> PendingLogin:
+def get_pending_login(session: Session, token: str) -> PendingLogin:
     """Return the login that waits for its second factor, with its person.
 
     Raises:
         DomainError: ``accounts.pending_lapsed`` ten minutes after the password, or when used.
     """
-    found = queries.pending_login(session, token, now=clock.now())
-    if found is None:
+    pending_login = queries.find_pending_login(session, token, now=clock.now())
+    if pending_login is None:
         raise DomainError("accounts.pending_lapsed")
-    return found
+    return pending_login
 
 
 def begin_second_step(session: Session, *, token: str) -> str:
     """Return the JSON passkey assertion options for a pending login."""
-    waiting = waiting_login(session, token)
-    return passkeys.begin_assertion(session, waiting.user_id, domain.Purpose.LOGIN)
+    pending_login = get_pending_login(session, token)
+    return passkeys.begin_assertion(session, pending_login.user_id, domain.Purpose.LOGIN)
 
 
 def finish_login(
@@ -131,18 +135,20 @@ def finish_login(
     Raises:
         DomainError: ``accounts.pending_lapsed``; what :func:`second_factor` raises.
     """
-    waiting = waiting_login(session, token)
-    user = waiting.user
-    how = strong.second_factor(session, user, code, assertion, purpose=domain.Purpose.LOGIN)
-    waiting.consumed_at = clock.now()
-    strong.forget_failures(session, strong.own_limits(user, "second-step"))
-    if how == "recovery":
+    pending_login = get_pending_login(session, token)
+    user = pending_login.user
+    method = strong.verify_second_factor(
+        session, user, code, assertion, purpose=domain.Purpose.LOGIN
+    )
+    pending_login.consumed_at = clock.now()
+    strong.clear_failures(session, strong.build_user_limits(user, "second-step"))
+    if method == "recovery":
         sentence = "använde en reservkod för att logga in"
-        note(session, actor_of(user), user, "recovery_code", sentence)
-    return open_for(session, user, user_agent=user_agent, opened_with=waiting.opened_with)
+        record_audit(session, build_actor(user), user, "recovery_code", sentence)
+    return open_session(session, user, user_agent=user_agent, opened_with=pending_login.opened_with)
 
 
-def open_for(
+def open_session(
     session: Session,
     user: User,
     *,
@@ -152,54 +158,54 @@ def open_for(
 ) -> SignedInAs:
     """Open a session for an authenticated user."""
     token, now = secrets.token_urlsafe(32), clock.now()
-    opened = LoginSession(
+    login_session = LoginSession(
         user=user,
         token_hash=domain.hash_token(token),
         created_at=now,
         last_seen_at=now,
-        user_agent=user_agent[:_AGENT],
+        user_agent=user_agent[:_MAX_USER_AGENT_LENGTH],
         limited=limited,
         opened_with=opened_with,
     )
-    session.add(opened)
-    sentence = f"loggade in med {domain.device_words(user_agent)}"
+    session.add(login_session)
+    sentence = f"loggade in med {domain.describe_device(user_agent)}"
     sentence += _OPENED_WITH.get(opened_with, "")
-    note(session, actor_of(user), opened, "login", sentence)
+    record_audit(session, build_actor(user), login_session, "login", sentence)
     return SignedInAs(token, user.id)
 
 
-def actor_of(user: User) -> Actor:
+def build_actor(user: User) -> Actor:
     """Build an Actor for a user, without any seats."""
     return Actor(user.id, user.person_id, user.person.name)
 
 
 def logout(session: Session, *, actor: Actor, token: str) -> None:
     """Close the session that the token belongs to; nothing happens when it is closed already."""
-    found = queries.open_session(session, token, now=clock.now())
-    if found and found.user_id == actor.user_id:
-        _revoke(session, actor, found.id, "loggade ut")
+    login_session = queries.find_open_session(session, token, now=clock.now())
+    if login_session and login_session.user_id == actor.user_id:
+        _revoke(session, actor, login_session.id, "loggade ut")
 
 
 def revoke_session(session: Session, *, actor: Actor, session_id: int) -> None:
     """Close one of the person's own sessions; raises NotFound for anybody else's."""
-    found = queries.session_of(session, actor.user_id, session_id)
-    words = domain.device_words(found.user_agent)
-    _revoke(session, actor, found.id, f"avslutade sin inloggning med {words}")
+    login_session = queries.get_login_session(session, actor.user_id, session_id)
+    device = domain.describe_device(login_session.user_agent)
+    _revoke(session, actor, login_session.id, f"avslutade sin inloggning med {device}")
 
 
 def _revoke(session: Session, actor: Actor, session_id: int, sentence: str) -> None:
-    found = session.get_one(LoginSession, session_id)
-    found.revoked_at = found.revoked_at or clock.now()
-    note(session, actor, found, "logout", sentence)
+    login_session = session.get_one(LoginSession, session_id)
+    login_session.revoked_at = login_session.revoked_at or clock.now()
+    record_audit(session, actor, login_session, "logout", sentence)
 
 
-def revoke_all(session: Session, user_id: int, *, but: str | None = None) -> None:
+def revoke_all_sessions(session: Session, user_id: int, *, except_token: str | None = None) -> None:
     """Close every session of a user, except the one with ``except_token``."""
     statement = update(LoginSession).where(
         LoginSession.user_id == user_id, LoginSession.revoked_at.is_(None)
     )
-    if but:
-        statement = statement.where(LoginSession.token_hash != domain.hash_token(but))
+    if except_token:
+        statement = statement.where(LoginSession.token_hash != domain.hash_token(except_token))
     session.execute(statement.values(revoked_at=clock.now()))
 
 
@@ -212,9 +218,9 @@ def change_password(
         DomainError: when the present one is wrong (field ``present``) or the new one is weak.
     """
     user = strong.confirm_password(session, actor=actor, password=present, field="present")
-    user.password_hash = strong.hash_new(password, user.person, user.email)
-    revoke_all(session, user.id, but=token)
-    note(session, actor, user, "change_password", "bytte sitt lösenord")
+    user.password_hash = strong.hash_new_password(password, user.person, user.email)
+    revoke_all_sessions(session, user.id, except_token=token)
+    record_audit(session, actor, user, "change_password", "bytte sitt lösenord")
 
 
 def mark_seen(session: Session, *, session_id: int) -> None:
@@ -222,19 +228,22 @@ def mark_seen(session: Session, *, session_id: int) -> None:
     now = clock.now()
     session.execute(
         update(LoginSession)
-        .where(LoginSession.id == session_id, LoginSession.last_seen_at <= now - domain.SEEN_EVERY)
+        .where(
+            LoginSession.id == session_id,
+            LoginSession.last_seen_at <= now - domain.LAST_SEEN_INTERVAL,
+        )
         .values(last_seen_at=now)
     )
 
 
-def tidy(session: Session) -> None:
+def delete_expired_records(session: Session) -> None:
     """Delete old failed attempts, sessions, pending logins and unused passkey challenges."""
-    before = clock.now() - _KEPT
-    session.execute(delete(PendingLogin).where(PendingLogin.created_at < before))
+    cutoff = clock.now() - _RETENTION
+    session.execute(delete(PendingLogin).where(PendingLogin.created_at < cutoff))
     session.execute(
         delete(PasskeyChallenge).where(
-            PasskeyChallenge.created_at < before, PasskeyChallenge.used_at.is_(None)
+            PasskeyChallenge.created_at < cutoff, PasskeyChallenge.used_at.is_(None)
         )
     )
-    session.execute(delete(LoginAttempt).where(LoginAttempt.at < before))
-    session.execute(delete(LoginSession).where(LoginSession.last_seen_at < before))
+    session.execute(delete(LoginAttempt).where(LoginAttempt.at < cutoff))
+    session.execute(delete(LoginSession).where(LoginSession.last_seen_at < cutoff))

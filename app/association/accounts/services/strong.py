@@ -36,34 +36,34 @@ from app.kernel.health.checks import read_only_session
 # OWASP's second choice: strong enough, and four logins at once stay under a worker's memory.
 hasher = PasswordHasher(time_cost=2, memory_cost=19 * 1024, parallelism=1)
 # Made from a word that nobody has, so that an unknown address costs as much time as a known one.
-_NOBODY = hasher.hash("ingen har det här lösenordet")
+_DUMMY_HASH = hasher.hash("ingen har det här lösenordet")
 
 
-def hash_new(password: str, person: Person, email: str) -> str:
+def hash_new_password(password: str, person: Person, email: str) -> str:
     """Return the hash of a password that somebody chooses; raises DomainError when it is weak."""
-    own = (person.given_name, person.family_name, email)
-    if weakness := domain.password_weakness(password, own):
+    own_words = (person.given_name, person.family_name, email)
+    if weakness := domain.find_password_weakness(password, own_words):
         raise DomainError(weakness, field="password")
     return hasher.hash(password)
 
 
-def fits(user: User | None, password: str) -> bool:
+def verify_password(user: User | None, password: str) -> bool:
     """Check a password against an open login, taking the same time when there is none."""
     stored = user.password_hash if user and user.closed_at is None else None
     try:
-        hasher.verify(stored or _NOBODY, password)
+        hasher.verify(stored or _DUMMY_HASH, password)
     except (VerificationError, InvalidHashError):
         return False
     return stored is not None
 
 
-def renew(user: User, password: str) -> None:
+def rehash_if_needed(user: User, password: str) -> None:
     """Rehash the password if the hashing parameters have been strengthened."""
     if user.password_hash and hasher.check_needs_rehash(user.password_hash):
         user.password_hash = hasher.hash(password)
 
 
-def login_limits(
+def build_login_limits(
     email: str, address: str, user: User | None, browser: domain.KnownBrowser | None
 ) -> dict[str, int]:
     """Map each rate-limit key of a login attempt to its allowed number of failures.
@@ -79,55 +79,55 @@ def login_limits(
     }
 
 
-def own_limits(user: User, what: str) -> dict[str, int]:
+def build_user_limits(user: User, step: str) -> dict[str, int]:
     """Return the failure limit for a step that follows a correct password or a login."""
-    return {f"{what}:{user.id}": domain.FAILURES_PER_ACCOUNT}
+    return {f"{step}:{user.id}": domain.FAILURES_PER_ACCOUNT}
 
 
-def forget_failures(session: Session, allowed: Mapping[str, int]) -> None:
+def clear_failures(session: Session, limits: Mapping[str, int]) -> None:
     """Clear the failures after a success, except those of the shared network address."""
-    own = [key for key in allowed if not key.startswith("address:")]
-    session.execute(delete(LoginAttempt).where(LoginAttempt.key.in_(own)))
+    keys = [key for key in limits if not key.startswith("address:")]
+    session.execute(delete(LoginAttempt).where(LoginAttempt.key.in_(keys)))
 
 
-def refuse_too_many(session: Session, allowed: Mapping[str, int]) -> None:
+def require_below_failure_limit(session: Session, limits: Mapping[str, int]) -> None:
     """Raise if any key has too many failures; the error says when to try again."""
     since = clock.now() - domain.FAILURE_WINDOW
-    for key, most in allowed.items():
-        failed = queries.failures(session, key, since=since)
-        if len(failed) >= most:
-            until = (failed[most - 1] + domain.FAILURE_WINDOW).astimezone(clock.STOCKHOLM)
+    for key, limit in limits.items():
+        failure_times = queries.list_failure_times(session, key, since=since)
+        if len(failure_times) >= limit:
+            until = (failure_times[limit - 1] + domain.FAILURE_WINDOW).astimezone(clock.STOCKHOLM)
             raise DomainError("accounts.too_many_failures", until=until.strftime("%H.%M"))
 
 
-def count_failure(session: Session, allowed: Mapping[str, int]) -> None:
+def record_failure(session: Session, limits: Mapping[str, int]) -> None:
     """Record a failed attempt, even if the transaction is rolled back."""
     at = clock.now()
 
-    def add(own: Session) -> None:
-        own.add_all(LoginAttempt(key=key, at=at) for key in allowed)
+    def add_attempts(target_session: Session) -> None:
+        target_session.add_all(LoginAttempt(key=key, at=at) for key in limits)
 
-    def again() -> None:
-        with db.new_transaction() as own:
-            add(own)
+    def add_after_rollback() -> None:
+        with db.new_transaction() as new_session:
+            add_attempts(new_session)
 
-    add(session)
-    db.after_rollback(session, again)
-
-
-_ABOUT = b"klubba: second factor, 1"
+    add_attempts(session)
+    db.after_rollback(session, add_after_rollback)
 
 
-def _box() -> Fernet:
-    return encryption.get_fernet(settings().secret_key, _ABOUT)
+_ENCRYPTION_CONTEXT = b"klubba: second factor, 1"
 
 
-def hidden(text: str) -> str:
+def _get_fernet() -> Fernet:
+    return encryption.get_fernet(settings().secret_key, _ENCRYPTION_CONTEXT)
+
+
+def encrypt_secret(text: str) -> str:
     """Encrypt a TOTP secret for the database."""
-    return _box().encrypt(text.encode()).decode()
+    return _get_fernet().encrypt(text.encode()).decode()
 
 
-def shown(stored: str) -> str:
+def decrypt_secret(stored: str) -> str:
     """Decrypt a stored TOTP secret.
 
     Raises:
@@ -135,27 +135,27 @@ def shown(stored: str) -> str:
             stored: the secret is gone, and its owner has to add the authenticator app anew.
     """
     try:
-        return _box().decrypt(stored.encode()).decode()
+        return _get_fernet().decrypt(stored.encode()).decode()
     except InvalidToken:
         raise DomainError("accounts.factor_unreadable") from None
 
 
-_SECRET = 20  # bytes, as RFC 4226 recommends for SHA-1
+_SECRET_BYTES = 20  # bytes, as RFC 4226 recommends for SHA-1
 # No 0 and o, 1 and l and i: the codes are read from paper.
-_LETTERS = "abcdefghjkmnpqrstuvwxyz23456789"
+_RECOVERY_ALPHABET = "abcdefghjkmnpqrstuvwxyz23456789"
 _RECOVERY_LENGTH = 12  # letters of 31: 59 bits
 
 
-def new_secret() -> str:
+def generate_secret() -> str:
     """Return a fresh secret in base32, as authenticator apps want it."""
-    return base64.b32encode(secrets.token_bytes(_SECRET)).decode()
+    return base64.b32encode(secrets.token_bytes(_SECRET_BYTES)).decode()
 
 
-def code_at(secret: str, counter: int) -> str:
+def compute_totp_code(secret: str, counter: int) -> str:
     """Return the six digits that an app with the secret shows at a step of half a minute."""
     # Authenticator apps know no other hash; the code's strength does not rest on collisions.
-    app = TOTP(base64.b32decode(secret), domain.CODE_DIGITS, SHA1(), domain.CODE_STEP)  # noqa: S303
-    return app.generate(counter * domain.CODE_STEP).decode()
+    totp = TOTP(base64.b32decode(secret), domain.CODE_DIGITS, SHA1(), domain.CODE_STEP)  # noqa: S303
+    return totp.generate(counter * domain.CODE_STEP).decode()
 
 
 def use_app_code(session: Session, totp: Totp, code: str) -> None:
@@ -164,36 +164,38 @@ def use_app_code(session: Session, totp: Totp, code: str) -> None:
     Raises:
         DomainError: on ``code``: ``accounts.wrong_code`` or ``accounts.code_used``.
     """
-    secret, now = shown(totp.secret), domain.code_counter(clock.now())
-    steps = range(now - domain.CODE_DRIFT, now + domain.CODE_DRIFT + 1)
-    fitting = [step for step in steps if compare_digest(code_at(secret, step), code)]
-    if not fitting:
+    secret, current_step = decrypt_secret(totp.secret), domain.compute_totp_counter(clock.now())
+    steps = range(current_step - domain.CODE_DRIFT, current_step + domain.CODE_DRIFT + 1)
+    matching_steps = [
+        step for step in steps if compare_digest(compute_totp_code(secret, step), code)
+    ]
+    if not matching_steps:
         raise DomainError("accounts.wrong_code", field="code")
     # Two requests with one code: the database lets one of them change the row.
-    taken = session.scalar(
+    updated_id = session.scalar(
         update(Totp)
-        .where(Totp.id == totp.id, Totp.last_counter < fitting[-1])
-        .values(last_counter=fitting[-1])
+        .where(Totp.id == totp.id, Totp.last_counter < matching_steps[-1])
+        .values(last_counter=matching_steps[-1])
         .returning(Totp.id)
     )
-    if taken is None:
+    if updated_id is None:
         raise DomainError("accounts.code_used", field="code")
 
 
-def new_recovery_codes(session: Session, user_id: int) -> list[str]:
+def create_recovery_codes(session: Session, user_id: int) -> list[str]:
     """Replace the user's recovery codes with ten new ones, and return them in plain text."""
     session.execute(delete(RecoveryCode).where(RecoveryCode.user_id == user_id))
-    plain = [
-        "".join(secrets.choice(_LETTERS) for _ in range(_RECOVERY_LENGTH))
+    codes = [
+        "".join(secrets.choice(_RECOVERY_ALPHABET) for _ in range(_RECOVERY_LENGTH))
         for _ in range(domain.RECOVERY_CODES)
     ]
     now = clock.now()
     session.add_all(
         RecoveryCode(user_id=user_id, code_hash=domain.hash_token(code), created_at=now)
-        for code in plain
+        for code in codes
     )
     session.flush()
-    return [domain.in_groups(code, between="-") for code in plain]
+    return [domain.format_in_groups(code, separator="-") for code in codes]
 
 
 def use_recovery_code(session: Session, user_id: int, code: str) -> bool:
@@ -202,7 +204,7 @@ def use_recovery_code(session: Session, user_id: int, code: str) -> bool:
         update(RecoveryCode)
         .where(
             RecoveryCode.user_id == user_id,
-            RecoveryCode.code_hash == domain.hash_token(domain.clean_code(code)),
+            RecoveryCode.code_hash == domain.hash_token(domain.normalize_code(code)),
             RecoveryCode.used_at.is_(None),
         )
         .values(used_at=clock.now())
@@ -223,13 +225,13 @@ def confirm_password(
         DomainError: ``accounts.wrong_password`` on the field;
             ``accounts.too_many_failures`` after five wrong ones in a quarter of an hour.
     """
-    user = queries.user(session, actor.user_id)
+    user = queries.get_user(session, actor.user_id)
     if user.password_hash is None and user.identities:
         raise DomainError("outside.no_password", field=field)
-    allowed = own_limits(user, "signed-in")
-    refuse_too_many(session, allowed)
-    if not fits(user, password):
-        count_failure(session, allowed)
+    limits = build_user_limits(user, "signed-in")
+    require_below_failure_limit(session, limits)
+    if not verify_password(user, password):
+        record_failure(session, limits)
         raise DomainError("accounts.wrong_password", field=field)
     return user
 
@@ -267,38 +269,44 @@ def confirm_strongly(
             the wrong passwords.
     """
     if eid_choice:
-        confirmations.demand(session, actor, eid_choice, bound_to, statement)
+        confirmations.request_confirmation(session, actor, eid_choice, bound_to, statement)
     if eid_reference:
-        confirmations.use(session, actor, eid_reference, bound_to)
-        return build_assurance(session, queries.user(session, actor.user_id), "eid")
+        confirmations.consume_confirmation(session, actor, eid_reference, bound_to)
+        return build_assurance(session, queries.get_user(session, actor.user_id), "eid")
     if not queries.has_second_factor(session, actor.user_id):
         raise DomainError("accounts.no_second_factor")
     user = confirm_password(session, actor=actor, password=password)
-    if len(domain.clean_code(code)) == _RECOVERY_LENGTH and not assertion:
+    if len(domain.normalize_code(code)) == _RECOVERY_LENGTH and not assertion:
         raise DomainError("accounts.recovery_only_login", field="code")
-    how = second_factor(session, user, code, assertion, bound_to=bound_to)
-    return build_assurance(session, user, f"password_{how}")
+    method = verify_second_factor(session, user, code, assertion, bound_to=bound_to)
+    return build_assurance(session, user, f"password_{method}")
 
 
-def build_assurance(session: Session, user: User, how: str) -> str:
-    return domain.assurance(
-        how, _help(session, user, domain.HELP_ACTIONS), by_password=how != "eid"
+def build_assurance(session: Session, user: User, method: str) -> str:
+    return domain.build_assurance(
+        method,
+        _list_recent_interventions(session, user, domain.INTERVENTION_ACTIONS),
+        by_password=method != "eid",
     )
 
 
-def with_help_noted(session: Session, actor: Actor, sentence: str) -> str:
+def append_interventions(session: Session, actor: Actor, sentence: str) -> str:
     """Append to an audit log sentence what others recently did to the actor's login."""
-    user = queries.user(session, actor.user_id)
-    helped = _help(session, user, domain.HELP_OR_INVITATION)
-    return domain.assurance(sentence, helped, by_password=not user.has_only_bindings)
+    user = queries.get_user(session, actor.user_id)
+    interventions = _list_recent_interventions(session, user, domain.INTERVENTION_OR_INVITE_ACTIONS)
+    return domain.build_assurance(sentence, interventions, by_password=not user.has_only_bindings)
 
 
-def _help(session: Session, user: User, actions: tuple[str, ...]) -> list[tuple[str, date, str]]:
-    helped = queries.help_given(session, user, actions, since=clock.now() - domain.HELP_TOLD)
-    return [(one.action, clock.local_date(one.at), one.actor_name) for one in helped]
+def _list_recent_interventions(
+    session: Session, user: User, actions: tuple[str, ...]
+) -> list[tuple[str, date, str]]:
+    entries = queries.list_interventions(
+        session, user, actions, since=clock.now() - domain.INTERVENTION_NOTICE_PERIOD
+    )
+    return [(entry.action, clock.local_date(entry.at), entry.actor_name) for entry in entries]
 
 
-def second_factor(
+def verify_second_factor(
     session: Session,
     user: User,
     code: str = "",
@@ -311,23 +319,25 @@ def second_factor(
 
     Returns "passkey", "totp" or "recovery"; the last never when the purpose is to sign.
     """
-    allowed = own_limits(user, "second-step" if purpose is domain.Purpose.LOGIN else "signed-in")
-    refuse_too_many(session, allowed)
+    limits = build_user_limits(
+        user, "second-step" if purpose is domain.Purpose.LOGIN else "signed-in"
+    )
+    require_below_failure_limit(session, limits)
     try:
         if assertion:
             passkeys.check_assertion(session, user, assertion, purpose=purpose, bound_to=bound_to)
             return "passkey"
-        return _by_code(session, user, domain.clean_code(code), purpose)
+        return _verify_code(session, user, domain.normalize_code(code), purpose)
     except DomainError as error:
         if error.code in _GUESSES:
-            count_failure(session, allowed)
+            record_failure(session, limits)
         raise
 
 
-def _by_code(session: Session, user: User, code: str, purpose: domain.Purpose) -> str:
+def _verify_code(session: Session, user: User, code: str, purpose: domain.Purpose) -> str:
     if not code:
         raise DomainError("accounts.code_missing", field="code")
-    factors = queries.second_factors(session, user.id)
+    factors = queries.load_second_factors(session, user.id)
     if domain.is_app_code(code) and factors.totp is not None and factors.app_ready:
         use_app_code(session, factors.totp, code)
         return "totp"
@@ -344,28 +354,31 @@ _ADVICE = (
 
 
 @conditions.component(PART)
-def authenticator_apps() -> Iterator[conditions.CheckResult]:
+def check_authenticator_apps() -> Iterator[conditions.CheckResult]:
     """Report TOTP secrets that a changed SECRET_KEY has made unreadable."""
     with read_only_session() as session:
         secrets = session.scalars(select(Totp.secret).where(Totp.confirmed_at.is_not(None))).all()
-    lost = sum(not _readable(secret) for secret in secrets)
-    if not lost:
+    unreadable_count = sum(not _can_decrypt(secret) for secret in secrets)
+    if not unreadable_count:
         yield conditions.CheckResult(PART, conditions.HealthState.OK, "Koderna kan kontrolleras.")
         return
     # If any secret is readable, somebody has re-added their app and knows that the key is gone.
     state = (
-        conditions.HealthState.STOPPED if lost == len(secrets) else conditions.HealthState.WARNING
+        conditions.HealthState.STOPPED
+        if unreadable_count == len(secrets)
+        else conditions.HealthState.WARNING
     )
-    said = (
-        f"{lost} av {len(secrets)} autentiseringsappar kan inte kontrolleras, eftersom SECRET_KEY "
+    message = (
+        f"{unreadable_count} av {len(secrets)} autentiseringsappar kan inte kontrolleras, "
+        "eftersom SECRET_KEY "
         "har bytts. De som har dem kan inte underteckna."
     )
-    yield conditions.CheckResult(PART, state, said, _ADVICE)
+    yield conditions.CheckResult(PART, state, message, _ADVICE)
 
 
-def _readable(stored: str) -> bool:
+def _can_decrypt(stored: str) -> bool:
     try:
-        shown(stored)
+        decrypt_secret(stored)
     except DomainError:
         return False
     return True

@@ -97,20 +97,20 @@ REGULAR_SEATS = frozenset({Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR})
 _SHORT_NAME = re.compile(r"\s*\([^()]*\)\s*$")
 
 
-def spoken(body_name: str) -> str:
+def strip_abbreviation(body_name: str) -> str:
     """Return "Arbetsutskottet" for "Arbetsutskottet (AU)"."""
     return _SHORT_NAME.sub("", body_name) or body_name
 
 
-def in_text(body_name: str) -> str:
+def format_mid_sentence(body_name: str) -> str:
     """Return "styrelsen" for "Styrelsen"; a name with capitals of its own keeps them."""
-    name = spoken(body_name)
+    name = strip_abbreviation(body_name)
     return name if name[1:2].isupper() else name[:1].lower() + name[1:]
 
 
-def whose(body_name: str) -> str:
+def format_genitive(body_name: str) -> str:
     """Return the genitive: "Styrelsens", "arbetsutskottets", "LSG:s"."""
-    name = spoken(body_name)
+    name = strip_abbreviation(body_name)
     if name.isupper():
         return f"{name}:s"
     return name if name.endswith(("s", "x", "z")) else f"{name}s"
@@ -134,48 +134,55 @@ class BodyPattern:
     id: int = 0
 
 
-def pattern_for(patterns: Iterable[BodyPattern], body_id: int, year: int) -> BodyPattern | None:
+def find_body_pattern(
+    patterns: Iterable[BodyPattern], body_id: int, year: int
+) -> BodyPattern | None:
     """Return the pattern that a body has in a year; None: the association's own (rule NUM)."""
-    found = [one for one in patterns if one.body_id == body_id and one.from_year <= year]
-    return max(found, key=lambda one: one.from_year, default=None)
+    applicable = [
+        body_pattern
+        for body_pattern in patterns
+        if body_pattern.body_id == body_id and body_pattern.from_year <= year
+    ]
+    return max(applicable, key=lambda body_pattern: body_pattern.from_year, default=None)
 
 
-def fields_in(pattern: str) -> set[str] | None:
+def parse_pattern_fields(pattern: str) -> set[str] | None:
     """Return a pattern's placeholder names, or None if the pattern is invalid."""
-    found = list(_FIELD.finditer(pattern))
-    years = {part[2] for part in found if part[1] == "year"}
+    matches = list(_FIELD.finditer(pattern))
+    years = {match[2] for match in matches if match[1] == "year"}
     if set("{}") & set(_FIELD.sub("", pattern)) or not years <= _YEAR_DIGITS:
         return None
-    return {part[1] for part in found}
+    return {match[1] for match in matches}
 
 
-def filled(pattern: str, numbers: str, year: int) -> str:
+def fill_pattern(pattern: str, numbers: str, year: int) -> str:
     """Return the pattern with a number, or several as text, and the year: "§ 57/2016"."""
 
-    def written(part: re.Match[str]) -> str:
-        width = int(part[2] or 0)
-        if part[1] == "year":
+    def format_placeholder(match: re.Match[str]) -> str:
+        width = int(match[2] or 0)
+        if match[1] == "year":
             return str(year)[-width:]
         return _DIGITS.sub(lambda digits: digits[0].zfill(width), numbers)
 
-    return _FIELD.sub(written, pattern)
+    return _FIELD.sub(format_placeholder, pattern)
 
 
-def renumbered(
-    before: Sequence[BodyPattern], after: Sequence[BodyPattern], given: Iterable[Series]
+def list_reformatted_series(
+    before: Sequence[BodyPattern], after: Sequence[BodyPattern], used_series: Iterable[Series]
 ) -> list[Series]:
     """List the used series whose numbers a pattern change would alter (forbidden by NUM)."""
     return [
         (body_id, year)
-        for body_id, year in sorted(given)
-        if (kept := _pattern(before, body_id, year)) != _pattern(after, body_id, year)
-        and (kept is None or fields_in(kept) is not None)
+        for body_id, year in sorted(used_series)
+        if (old_pattern := _find_pattern_text(before, body_id, year))
+        != _find_pattern_text(after, body_id, year)
+        and (old_pattern is None or parse_pattern_fields(old_pattern) is not None)
     ]
 
 
-def _pattern(patterns: Sequence[BodyPattern], body_id: int, year: int) -> str | None:
-    found = pattern_for(patterns, body_id, year)
-    return found.pattern if found else None
+def _find_pattern_text(patterns: Sequence[BodyPattern], body_id: int, year: int) -> str | None:
+    body_pattern = find_body_pattern(patterns, body_id, year)
+    return body_pattern.pattern if body_pattern else None
 
 
 APPEAL_TEXT = (
@@ -241,26 +248,26 @@ class Charter:
     records_kept_elsewhere: str = ""  # what the association keeps outside Klubba
     paragraph_patterns: tuple[BodyPattern, ...] = ()  # rows of their own, no setting (rule NUM)
 
-    def pattern_of(self, body_id: int, year: int) -> str:
+    def get_paragraph_pattern(self, body_id: int, year: int) -> str:
         """Return a body's § number pattern for a year; its own takes precedence (rule NUM)."""
-        own = pattern_for(self.paragraph_patterns, body_id, year)
-        return own.pattern if own else self.paragraph_pattern
+        body_pattern = find_body_pattern(self.paragraph_patterns, body_id, year)
+        return body_pattern.pattern if body_pattern else self.paragraph_pattern
 
     @property
     def how_to_appeal(self) -> str:
         """Return how a decision is appealed, and to what address when it is known (rule F28)."""
         lines = [line.strip() for line in self.appeal_court.splitlines() if line.strip()]
-        sent = f"Överklagandet skickas till {', '.join(lines)}." if lines else ""
-        return "\n".join(filter(None, [self.appeal_text.strip(), sent]))
+        court_sentence = f"Överklagandet skickas till {', '.join(lines)}." if lines else ""
+        return "\n".join(filter(None, [self.appeal_text.strip(), court_sentence]))
 
     @property
     def fixed_items(self) -> str:
         """Return the headings that every new agenda begins with, one a line."""
         return f"{self.opening_items}\n{self.closing_items}"
 
-    def spoken_by(self, body_name: str) -> Self:
+    def adapt_to_body(self, body_name: str) -> Self:
         """Return the charter with this body's name in the decision and proposal wording."""
-        name = spoken(body_name)
+        name = strip_abbreviation(body_name)
         return replace(
             self,
             decision_words=_DECIDES.sub(name, self.decision_words),
@@ -277,7 +284,7 @@ LOGIN_FACTOR_WORDS: Mapping[str, str] = {
 SETTING_NAMES = tuple(field.name for field in fields(Charter) if field.name != "paragraph_patterns")
 
 
-def term_end(valid_from: date, charter: Charter) -> date:
+def compute_term_end(valid_from: date, charter: Charter) -> date:
     """Return the last day of the term of office that includes a day (rule F11)."""
     month, day = (int(part) for part in charter.term_starts.split("-"))
     start = date(valid_from.year, month, day)
@@ -294,7 +301,7 @@ def check_pattern(field: str, pattern: str, number: str = "number") -> None:
     Raises:
         DomainError: on the field: ``association.pattern_needs``, ``…pattern_unreadable``.
     """
-    names = fields_in(pattern)
+    names = parse_pattern_fields(pattern)
     if names is None or not names <= {number, "year"}:
         allowed = "{nummer} eller {år}"
         raise DomainError("association.pattern_unreadable", field=field, allowed=allowed)
@@ -302,7 +309,7 @@ def check_pattern(field: str, pattern: str, number: str = "number") -> None:
         raise DomainError("association.pattern_needs", field=field, needed="{nummer}")
 
 
-def differing(charter: Charter) -> dict[str, Any]:
+def diff_from_defaults(charter: Charter) -> dict[str, Any]:
     """Return the settings that differ from their defaults."""
     default, values = Charter(), {name: getattr(charter, name) for name in SETTING_NAMES}
     return {name: value for name, value in values.items() if value != getattr(default, name)}
@@ -311,43 +318,43 @@ def differing(charter: Charter) -> dict[str, Any]:
 _PART = re.compile(r"\{(\w+)(?::0?(\d)d?)?\}")
 
 
-def as_written(charter: Charter) -> Charter:
+def to_display_patterns(charter: Charter) -> Charter:
     """Return the settings with their patterns as people write them."""
     return replace(
         charter,
-        paragraph_pattern=pattern_as_written(charter.paragraph_pattern),
-        case_pattern=pattern_as_written(charter.case_pattern),
+        paragraph_pattern=format_pattern_for_display(charter.paragraph_pattern),
+        case_pattern=format_pattern_for_display(charter.case_pattern),
     )
 
 
-def as_kept(charter: Charter) -> Charter:
+def to_stored_patterns(charter: Charter) -> Charter:
     """Return the settings with their patterns converted to the stored form."""
     return replace(
         charter,
-        paragraph_pattern=pattern_as_kept(charter.paragraph_pattern),
-        case_pattern=pattern_as_kept(charter.case_pattern, "serial"),
+        paragraph_pattern=parse_typed_pattern(charter.paragraph_pattern),
+        case_pattern=parse_typed_pattern(charter.case_pattern, "serial"),
     )
 
 
-def pattern_as_written(pattern: str) -> str:
+def format_pattern_for_display(pattern: str) -> str:
     """Convert a stored pattern to the Swedish placeholders that people write."""
 
-    def word(part: re.Match[str]) -> str:
-        digits = f":{part[2]}" if part[2] else ""
-        return f"{{{_IN_WORDS.get(part[1], part[1])}{digits}}}"
+    def translate(match: re.Match[str]) -> str:
+        digits = f":{match[2]}" if match[2] else ""
+        return f"{{{_IN_WORDS.get(match[1], match[1])}{digits}}}"
 
-    return _PART.sub(word, pattern)
+    return _PART.sub(translate, pattern)
 
 
-def pattern_as_kept(pattern: str, number: str = "number") -> str:
+def parse_typed_pattern(pattern: str, number: str = "number") -> str:
     """Convert a typed pattern to the stored form; ``number`` names its number field."""
     names = {"nummer": number, "år": "year"}
 
-    def word(part: re.Match[str]) -> str:
-        digits = f":0{part[2]}d" if part[2] else ""
-        return f"{{{names.get(part[1], part[1])}{digits}}}"
+    def translate(match: re.Match[str]) -> str:
+        digits = f":0{match[2]}d" if match[2] else ""
+        return f"{{{names.get(match[1], match[1])}{digits}}}"
 
-    return _PART.sub(word, pattern)
+    return _PART.sub(translate, pattern)
 
 
 class Letterhead(Protocol):
@@ -363,7 +370,7 @@ class Letterhead(Protocol):
     web_page: Any
 
 
-def letterhead(association: Letterhead) -> dict[str, str]:
+def build_letterhead(association: Letterhead) -> dict[str, str]:
     """Return the association as the templates' ``forbund`` wants it."""
     return {
         "namn": association.name,

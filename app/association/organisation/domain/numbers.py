@@ -33,22 +33,22 @@ class NumberSeries:
         return self.counter.replace(":", "_")
 
 
-def check_next(series: NumberSeries, wanted: int, *, used: int) -> None:
+def check_next_number(series: NumberSeries, number: int, *, used: int) -> None:
     """Reject a next number that is already used or out of range (rule NUM)."""
-    if not 1 <= wanted <= HIGHEST:
+    if not 1 <= number <= HIGHEST:
         raise DomainError("association.number_out_of_range", field=series.key, high=HIGHEST)
-    if wanted <= used:
+    if number <= used:
         raise DomainError(
             "association.number_used", field=series.key, used=series.written(used), least=used + 1
         )
 
 
-def serial_in(text: str, year: int) -> int | None:
+def parse_serial(text: str, year: int) -> int | None:
     """Parse the serial out of a printed number such as "§ 57", "2025-14" or "3/25"."""
-    found = re.fullmatch(r"[^\d-]*(\d{1,9})(?:\s*[-–/:.]\s*(\d{1,9}))?\D*", text)
-    if found is None:
+    match = re.fullmatch(r"[^\d-]*(\d{1,9})(?:\s*[-–/:.]\s*(\d{1,9}))?\D*", text)
+    if match is None:
         return None
-    first, second = found.groups()
+    first, second = match.groups()
     if second is None:
         return int(first)
     for this_year in (str(year), str(year)[2:]):

@@ -25,7 +25,7 @@ class SeatFacts:
     valid_from: date
     valid_to: date | None
 
-    def meets(self, other: SeatFacts) -> bool:
+    def overlaps(self, other: SeatFacts) -> bool:
         """Say whether the two seats are valid on some same day."""
         return (self.valid_to is None or other.valid_from <= self.valid_to) and (
             other.valid_to is None or self.valid_from <= other.valid_to
@@ -50,13 +50,17 @@ def check_seat(new: SeatFacts, others: Collection[SeatFacts]) -> None:
             "association.seat_ends_before_start", field="valid_to", valid_from=new.valid_from
         )
     for other in others:
-        if not new.meets(other):
+        if not new.overlaps(other):
             continue
-        words = {"name": other.name, "role": domain.ROLE_WORDS[other.role], "span": other.span}
+        message_values = {
+            "name": other.name,
+            "role": domain.ROLE_WORDS[other.role],
+            "span": other.span,
+        }
         if other.person_id == new.person_id:
-            raise DomainError("association.seat_overlaps", field="person_id", **words)
+            raise DomainError("association.seat_overlaps", field="person_id", **message_values)
         if other.role == new.role and new.role in {Role.CHAIR, Role.VICE_CHAIR}:
-            raise DomainError("association.chair_taken", field="role", **words)
+            raise DomainError("association.chair_taken", field="role", **message_values)
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,7 +72,7 @@ class Shortcoming:
     place: str  # members, board, term
 
 
-def shortcomings(
+def list_shortcomings(
     members: Mapping[int, tuple[str, PartyType]],
     seats: Sequence[SeatFacts],
     charter: Charter,
@@ -82,17 +86,17 @@ def shortcomings(
     that belong to no region.
     """
     return [
-        *_missing_parties(members, outside_region),
-        *_unseated(members, seats),
-        *_vacant(seats, charter.board_seats),
-        *_uneven(seats),
-        *_two_members(seats),
-        *_term_too_long(charter),
-        *_beyond_term(seats, charter, day),
+        *_check_party_types(members, outside_region),
+        *_check_member_seats(members, seats),
+        *_check_vacancies(seats, charter.board_seats),
+        *_check_substitute_count(seats),
+        *_check_double_representation(seats),
+        *_check_term_length(charter),
+        *_check_seats_within_term(seats, charter, day),
     ]
 
 
-def _missing_parties(
+def _check_party_types(
     members: Mapping[int, tuple[str, PartyType]], outside_region: Collection[int]
 ) -> Iterator[Shortcoming]:
     """Rule F1: all four party types are members; a kommun outside the regions needs no region."""
@@ -107,7 +111,7 @@ def _missing_parties(
             )
 
 
-def _unseated(
+def _check_member_seats(
     members: Mapping[int, tuple[str, PartyType]], seats: Sequence[SeatFacts]
 ) -> Iterator[Shortcoming]:
     """Rule F9: every member has at least one regular and one substitute."""
@@ -116,23 +120,23 @@ def _unseated(
     for member_id, (name, _) in members.items():
         lacking = [
             word
-            for word, held in (("ledamot", regular), ("ersättare", substitute))
-            if member_id not in held
+            for word, seated_ids in (("ledamot", regular), ("ersättare", substitute))
+            if member_id not in seated_ids
         ]
         if lacking:
             text = f"{name} saknar {' och '.join(lacking)} i styrelsen."
             yield Shortcoming("F9", text, "board")
 
 
-def _vacant(seats: Sequence[SeatFacts], wanted: int) -> Iterator[Shortcoming]:
+def _check_vacancies(seats: Sequence[SeatFacts], seat_count: int) -> Iterator[Shortcoming]:
     """Rule F13: vacant ordinary seats count when the quorum is computed."""
     filled = sum(seat.role in domain.REGULAR_SEATS for seat in seats)
-    if filled < wanted:
-        text = f"{filled} av styrelsens {wanted} ordinarie platser är besatta."
+    if filled < seat_count:
+        text = f"{filled} av styrelsens {seat_count} ordinarie platser är besatta."
         yield Shortcoming("F13", text, "board")
 
 
-def _uneven(seats: Sequence[SeatFacts]) -> Iterator[Shortcoming]:
+def _check_substitute_count(seats: Sequence[SeatFacts]) -> Iterator[Shortcoming]:
     """Rule F9: as many substitutes as regulars."""
     regulars = sum(seat.role in domain.REGULAR_SEATS for seat in seats)
     substitutes = sum(seat.role is Role.SUBSTITUTE for seat in seats)
@@ -144,30 +148,36 @@ def _uneven(seats: Sequence[SeatFacts]) -> Iterator[Shortcoming]:
         yield Shortcoming("F9", text, "board")
 
 
-def _two_members(seats: Sequence[SeatFacts]) -> Iterator[Shortcoming]:
+def _check_double_representation(seats: Sequence[SeatFacts]) -> Iterator[Shortcoming]:
     """Rule F9: nobody holds seats for two members."""
-    held: dict[int, dict[str, str]] = {}
+    seats_by_person: dict[int, dict[str, str]] = {}
     for seat in seats:
         if seat.member_organisation:
-            held.setdefault(seat.person_id, {})[seat.member_organisation] = seat.name
-    for by_member in held.values():
+            seats_by_person.setdefault(seat.person_id, {})[seat.member_organisation] = seat.name
+    for by_member in seats_by_person.values():
         if len(by_member) > 1:
             name = next(iter(by_member.values()))
             text = f"{name} har uppdrag för flera medlemmar: {' och '.join(sorted(by_member))}."
             yield Shortcoming("F9", text, "board")
 
 
-def _term_too_long(charter: Charter) -> Iterator[Shortcoming]:
+def _check_term_length(charter: Charter) -> Iterator[Shortcoming]:
     """Rule F11: earlier releases accepted a longer term than the law does."""
     if charter.term_years > domain.MAX_TERM_YEARS:
         text = f"Mandatperioden är inställd på {charter.term_years} år. Lagen medger högst fyra."
         yield Shortcoming("F11", text, "term")
 
 
-def _beyond_term(seats: Sequence[SeatFacts], charter: Charter, day: date) -> Iterator[Shortcoming]:
+def _check_seats_within_term(
+    seats: Sequence[SeatFacts], charter: Charter, day: date
+) -> Iterator[Shortcoming]:
     """Rule F11: nobody sits longer than the term of office; when most do, the setting is wrong."""
-    ends = [(seat, domain.term_end(seat.valid_from, charter)) for seat in seats]
-    beyond = [(seat, last) for seat, last in ends if seat.valid_to is None or seat.valid_to > last]
+    ends = [(seat, domain.compute_term_end(seat.valid_from, charter)) for seat in seats]
+    beyond = [
+        (seat, last_day)
+        for seat, last_day in ends
+        if seat.valid_to is None or seat.valid_to > last_day
+    ]
     if len(beyond) > max(2, len(seats) / 2):
         text = (
             f"{len(beyond)} uppdrag i styrelsen gäller längre än mandatperioden. Kontrollera i "
@@ -175,48 +185,57 @@ def _beyond_term(seats: Sequence[SeatFacts], charter: Charter, day: date) -> Ite
         )
         yield Shortcoming("F11", text, "term")
         return
-    for seat, last in beyond:
-        verb = "gick ut" if last < day else "går ut"
-        text = f"Mandatperioden för {seat.name} {verb} {last}, men uppdraget gäller {seat.span}."
+    for seat, last_day in beyond:
+        verb = "gick ut" if last_day < day else "går ut"
+        text = (
+            f"Mandatperioden för {seat.name} {verb} {last_day}, men uppdraget gäller {seat.span}."
+        )
         yield Shortcoming("F11", text, "board")
 
 
 _AHEAD = timedelta(days=90)  # so early that members have time to appoint anew
 
 
-def ending_soon(seats: Sequence[SeatFacts], day: date) -> dict[date, list[str]]:
+def group_ending_seats(seats: Sequence[SeatFacts], day: date) -> dict[date, list[str]]:
     """Group by last day the names of people whose seats end within three months (rule F11).
 
     ``seats`` are all present and future seats of the body; those with a successor are left out.
     """
     ending: dict[date, list[str]] = {}
     coming = [seat for seat in seats if seat.valid_from > day]
-    for seat in sorted(seats, key=lambda s: (s.valid_to or date.max, s.name)):
-        last = seat.valid_to
-        if last is None or seat in coming or not day <= last <= day + _AHEAD:
+    for seat in sorted(seats, key=lambda seat: (seat.valid_to or date.max, seat.name)):
+        last_day = seat.valid_to
+        if last_day is None or seat in coming or not day <= last_day <= day + _AHEAD:
             continue
-        heir = next((one for one in coming if _follows(one, seat, last)), None)
-        if heir is None:
-            ending.setdefault(last, []).append(seat.name)
+        successor = next(
+            (candidate for candidate in coming if _is_successor(candidate, seat, last_day)), None
+        )
+        if successor is None:
+            ending.setdefault(last_day, []).append(seat.name)
         else:
-            coming.remove(heir)
+            coming.remove(successor)
     return ending
 
 
-def next_to_fill(members: Sequence[int], seats: Collection[SeatFacts]) -> tuple[Role, int | None]:
+def find_next_vacancy(
+    members: Sequence[int], seats: Collection[SeatFacts]
+) -> tuple[Role, int | None]:
     """Return role and member of the first seat in the board that nobody has (rule F9)."""
-    held = {(seat.role in domain.REGULAR_SEATS, seat.member_organisation_id) for seat in seats}
-    wanted = ((role, member) for member in members for role in (Role.REGULAR, Role.SUBSTITUTE))
-    free = (one for one in wanted if (one[0] is Role.REGULAR, one[1]) not in held)
+    filled = {(seat.role in domain.REGULAR_SEATS, seat.member_organisation_id) for seat in seats}
+    required = ((role, member) for member in members for role in (Role.REGULAR, Role.SUBSTITUTE))
+    free = (place for place in required if (place[0] is Role.REGULAR, place[1]) not in filled)
     return next(free, (Role.REGULAR, None))
 
 
-def _follows(one: SeatFacts, seat: SeatFacts, last: date) -> bool:
-    same = (one.role, one.member_organisation_id) == (seat.role, seat.member_organisation_id)
-    return same and one.valid_from <= last + timedelta(days=1)
+def _is_successor(candidate: SeatFacts, seat: SeatFacts, last_day: date) -> bool:
+    is_same_place = (candidate.role, candidate.member_organisation_id) == (
+        seat.role,
+        seat.member_organisation_id,
+    )
+    return is_same_place and candidate.valid_from <= last_day + timedelta(days=1)
 
 
-def organisation_number(text: str) -> str:
+def normalize_organisation_number(text: str) -> str:
     """Return the number as "222000-0000"; raises DomainError when its check digit is wrong."""
     try:
         return parsing.parse_organisation_number(text)

@@ -9,8 +9,8 @@ from app.association.organisation import domain
 from app.association.organisation.domain import (
     LOGIN_FACTOR_WORDS,
     Charter,
-    as_written,
     check_pattern,
+    to_display_patterns,
 )
 from app.kernel.core.errors import DomainError
 from app.kernel.core.features import Feature
@@ -133,7 +133,7 @@ BY_HEADING = {
         "term_starts": SettingDescription("Mandatperioden börjar", _CHARTER),
     },
 }
-SETTINGS = {name: one for group in BY_HEADING.values() for name, one in group.items()}
+SETTINGS = {name: setting for group in BY_HEADING.values() for name, setting in group.items()}
 _LONGEST = 60  # letters of a value that a sentence quotes
 
 # By heading, or by name where a setting differs from its heading. The rest are always shown.
@@ -159,10 +159,15 @@ def group_shown_settings(hidden: AbstractSet[Feature]) -> dict[str, dict[str, Se
     return groups
 
 
-def changes(before: Charter, after: Charter) -> Iterator[tuple[str, list[tuple[str, str]]]]:
+def describe_changes(
+    before: Charter, after: Charter
+) -> Iterator[tuple[str, list[tuple[str, str]]]]:
     """Yield the log's sentence about each changed setting, and the long text that it replaced."""
     for name in domain.SETTING_NAMES:
-        old, new = (_words(getattr(as_written(one), name)) for one in (before, after))
+        old, new = (
+            _format_setting(getattr(to_display_patterns(charter), name))
+            for charter in (before, after)
+        )
         if old == new:
             continue
         sentence = f"ändrade inställningen ”{SETTINGS[name].label}”"
@@ -172,7 +177,7 @@ def changes(before: Charter, after: Charter) -> Iterator[tuple[str, list[tuple[s
             yield f"{sentence} från {old} till {new}", []
 
 
-def _words(value: object) -> str:
+def _format_setting(value: object) -> str:
     if isinstance(value, bool):
         return "ja" if value else "nej"
     return LOGIN_FACTOR_WORDS.get(str(value), str(value)) or "tomt"
@@ -185,9 +190,11 @@ def check_charter(charter: Charter) -> None:
         DomainError: naming the field: a number out of range, a pattern without its number, a
             day that does not exist.
     """
-    for name, one in SETTINGS.items():
-        if one.unit and not one.least <= getattr(charter, name) <= one.most:
-            raise DomainError("association.out_of_range", field=name, low=one.least, high=one.most)
+    for name, setting in SETTINGS.items():
+        if setting.unit and not setting.least <= getattr(charter, name) <= setting.most:
+            raise DomainError(
+                "association.out_of_range", field=name, low=setting.least, high=setting.most
+            )
     if charter.attestation_reminder_days > charter.attestation_days:
         raise DomainError(
             "association.reminder_after_deadline",

@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import date, timedelta
 from typing import TypeVar
 
-from app.association.organisation.domain import Charter, term_end
+from app.association.organisation.domain import Charter, compute_term_end
 from app.association.organisation.domain.seats import SeatFacts
 from app.kernel.core.actor import Role
 
@@ -20,7 +20,7 @@ def find_earlier_board_end(seat: SeatFacts, board_seats: Iterable[SeatFacts]) ->
     ends = [
         other.valid_to or date.max
         for other in board_seats
-        if other.person_id == seat.person_id and other.meets(seat)
+        if other.person_id == seat.person_id and other.overlaps(seat)
     ]
     last_day = max(ends, default=date.max)
     return last_day if last_day < (seat.valid_to or date.max) else None
@@ -37,7 +37,9 @@ def suggest_first_day(outgoing: Iterable[SeatFacts], charter: Charter, today: da
     """Return the day after most of the seats end, or else the next day that a term can begin."""
     ends = Counter(seat.valid_to for seat in outgoing if seat.valid_to)
     last_day = (
-        ends.most_common(1)[0][0] if ends else term_end(today, replace(charter, term_years=1))
+        ends.most_common(1)[0][0]
+        if ends
+        else compute_term_end(today, replace(charter, term_years=1))
     )
     return last_day + timedelta(days=1)
 

@@ -14,7 +14,12 @@ from wtforms.widgets import TelInput, URLInput
 from app.association.accounts.queries import PersonRow
 from app.association.organisation import domain
 from app.association.organisation.domain import BodyKind, PartyType
-from app.association.organisation.domain.numbers import HIGHEST, Numbered, NumberSeries, serial_in
+from app.association.organisation.domain.numbers import (
+    HIGHEST,
+    Numbered,
+    NumberSeries,
+    parse_serial,
+)
 from app.association.organisation.models import MemberOrganisation, NoticeBoard
 from app.association.organisation.services import SeatValues
 from app.kernel.core import clock
@@ -37,12 +42,15 @@ from app.kernel.text.cleaning import strip_list_marker
 _ADDRESS = 300
 
 
-def _one_of(
-    label: str, wrong: str, kind: Callable[[Any], StrEnum], words: Mapping[Any, str]
+def _create_enum_field(
+    label: str, error_message: str, kind: Callable[[Any], StrEnum], labels: Mapping[Any, str]
 ) -> RadioField:
     """Create radio buttons for an enum; ``error_message`` is shown if none is chosen."""
-    choices = {str(value): word for value, word in words.items()}
-    messages: dict[str, Any] = {"invalid_value_message": wrong, "invalid_choice_message": wrong}
+    choices = {str(value): word for value, word in labels.items()}
+    messages: dict[str, Any] = {
+        "invalid_value_message": error_message,
+        "invalid_choice_message": error_message,
+    }
     return RadioField(label, coerce=kind, choices=choices, **messages)
 
 
@@ -78,7 +86,7 @@ class MemberForm(InlineConflictForm):
     """One member organisation."""
 
     name = TextField("Namn", "Fyll i medlemmens namn.", limit=200)
-    party_type = _one_of(
+    party_type = _create_enum_field(
         "Typ av medlem", "Välj vilken typ av medlem det är.", PartyType, domain.PARTY_WORDS
     )
     outside_region = BooleanField(
@@ -108,7 +116,7 @@ class BoardForm(InlineConflictForm):
 class NewBodyForm(BoardForm):
     """A new body of the association."""
 
-    kind = _one_of(
+    kind = _create_enum_field(
         "Typ av organ",
         "Välj vilken typ av organ det är.",
         BodyKind,
@@ -181,7 +189,7 @@ class AssignmentForm(InlineConflictForm):
     nobody = "Ingen"
 
     person_id: Any = SelectField("Person", [InputRequired("Välj en person.")])
-    role = _one_of("Roll", "Välj en roll.", Role, {})
+    role = _create_enum_field("Roll", "Välj en roll.", Role, {})
     member_organisation_id = SelectField("Medlem", [Optional()], coerce=_number_or_none)
     appointed_by = TextField(
         "Utsedd av",
@@ -199,10 +207,13 @@ class AssignmentForm(InlineConflictForm):
     ) -> None:
         """Fill the choices."""
         if self.person_id is not None:
-            names = {str(p.id): f"{p.family_name}, {p.given_name}{p.label_suffix}" for p in people}
+            names = {
+                str(person.id): f"{person.family_name}, {person.given_name}{person.label_suffix}"
+                for person in people
+            }
             self.person_id.choices = {"": "Välj en person"} | names
         self.member_organisation_id.choices = {"": self.nobody} | {
-            str(m.id): m.name for m in members
+            str(member.id): member.name for member in members
         }
         self.role.choices = {role.value: domain.ROLE_WORDS[role].capitalize() for role in roles}
 
@@ -292,8 +303,8 @@ class SetUpMembersForm(Form):
         return [
             (name, party_type)
             for field, party_type in groups
-            for written in (field.data or "").splitlines()
-            for line in re.split(r"[,;]| och " if "," in written else r"[,;]", written)
+            for typed_line in (field.data or "").splitlines()
+            for line in re.split(r"[,;]| och " if "," in typed_line else r"[,;]", typed_line)
             if (name := strip_list_marker(line.strip()).strip())
         ]
 
@@ -308,10 +319,10 @@ class _Serial(WholeNumberField):
 
     def parse(self, text: str) -> int:
         """Read "57", "§ 57" or "2025-14"."""
-        found = serial_in(text, self.year)
-        if found is None:
+        serial = parse_serial(text, self.year)
+        if serial is None:
             raise parsing.ParseError(f"Skriv löpnumret för {self.year}, till exempel 57.")
-        return found
+        return serial
 
     def pre_validate(self, _form: Any) -> None:
         """Stop validating after a parse error, so that only one message is shown."""
@@ -326,18 +337,22 @@ class NextNumbersForm(InlineConflictForm):
     series: Sequence[NumberSeries] = ()
 
     @classmethod
-    def of(cls, now: Sequence[tuple[NumberSeries, int]], year: int) -> Self:
+    def of(cls, next_numbers: Sequence[tuple[NumberSeries, int]], year: int) -> Self:
         """Return the form with a field for each series."""
-        fields: dict[str, Any] = {"series": [series for series, _ in now]}
-        for series, _ in now:
+        fields: dict[str, Any] = {"series": [series for series, _ in next_numbers]}
+        for series, _ in next_numbers:
             needed = InputRequired("Skriv ett nummer. En ny serie börjar på 1.")
             fields[series.key] = _Serial(series.asked, needed, year)
-        return cls.with_fields(fields, data={series.key: number for series, number in now})
+        return cls.with_fields(fields, data={series.key: number for series, number in next_numbers})
 
     def changed(self) -> list[tuple[NumberSeries, int]]:
         """List the numbers the user changed; the other series may have advanced since."""
-        typed = [(series, self[series.key].data) for series in self.series]
-        return [(one, number) for one, number in typed if number != self[one.key].object_data]
+        submitted = [(series, self[series.key].data) for series in self.series]
+        return [
+            (series, number)
+            for series, number in submitted
+            if number != self[series.key].object_data
+        ]
 
 
 class SetUpBoardForm(Form):
@@ -365,8 +380,8 @@ class SetUpBoardForm(Form):
 
     def to_numbers(self) -> dict[Numbered, int]:
         """Return the numbers that were typed."""
-        typed = {Numbered.PARAGRAPHS: self.next_paragraph, Numbered.CASES: self.next_case}
-        return {numbered: field.data for numbered, field in typed.items() if field.data}
+        fields = {Numbered.PARAGRAPHS: self.next_paragraph, Numbered.CASES: self.next_case}
+        return {numbered: field.data for numbered, field in fields.items() if field.data}
 
 
 class SetUpDirectorForm(Form):

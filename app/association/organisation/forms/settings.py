@@ -19,14 +19,14 @@ _ADDRESS = 300
 _LINES = 1000
 
 
-def _called(name: str) -> str:
+def _get_label(name: str) -> str:
     return SETTINGS[name].label
 
 
-def _count(name: str, help_text: str = "", required: str = "") -> WholeNumberField:
+def _create_number_field(name: str, help_text: str = "", required: str = "") -> WholeNumberField:
     """Return the field of a setting that is a number, which asks for it in its unit."""
     required = required or f"Skriv ett antal {SETTINGS[name].unit.split()[0]}."
-    return WholeNumberField(_called(name), [InputRequired(required)], description=help_text)
+    return WholeNumberField(_get_label(name), [InputRequired(required)], description=help_text)
 
 
 class SettingsForm(InlineConflictForm):
@@ -34,68 +34,72 @@ class SettingsForm(InlineConflictForm):
 
     has_independent_values = True
 
-    summons_days = _count("summons_days", "Så många dagar före sammanträdet ska den vara skickad.")
-    summons_reminder_days = _count(
+    summons_days = _create_number_field(
+        "summons_days", "Så många dagar före sammanträdet ska den vara skickad."
+    )
+    summons_reminder_days = _create_number_field(
         "summons_reminder_days",
         "Så många dagar före sammanträdet, till dem som inte har öppnat den. Den slås på vid varje "
         "kallelse.",
     )
-    application_days = _count("application_days", "Så många dagar före sammanträdet.")
-    group_days = _count("group_days", "Så många dagar före sammanträdet.")
+    application_days = _create_number_field("application_days", "Så många dagar före sammanträdet.")
+    group_days = _create_number_field("group_days", "Så många dagar före sammanträdet.")
     opening_items = LongTextField(
-        _called("opening_items"), limit=_LINES, description="En punkt på varje rad."
+        _get_label("opening_items"), limit=_LINES, description="En punkt på varje rad."
     )
     closing_items = LongTextField(
-        _called("closing_items"), limit=_LINES, description="En punkt på varje rad."
+        _get_label("closing_items"), limit=_LINES, description="En punkt på varje rad."
     )
     proposal_words = TextField(
-        _called("proposal_words"), "Skriv orden som inleder ett förslag till beslut."
+        _get_label("proposal_words"), "Skriv orden som inleder ett förslag till beslut."
     )
-    decision_words = TextField(_called("decision_words"), "Skriv orden som inleder ett beslut.")
-    decision_first = BooleanField(_called("decision_first"))
+    decision_words = TextField(_get_label("decision_words"), "Skriv orden som inleder ett beslut.")
+    decision_first = BooleanField(_get_label("decision_first"))
     paragraph_pattern = TextField(
-        _called("paragraph_pattern"),
+        _get_label("paragraph_pattern"),
         "Skriv ett mönster.",
         limit=60,
         description="{nummer} blir löpnumret, {år} året och {år:2} de två sista siffrorna i det.",
     )
     qualified_majorities = LongTextField(
-        _called("qualified_majorities"),
+        _get_label("qualified_majorities"),
         limit=_LINES,
         description=(
             "En typ av beslut på varje rad, med den majoritet som förbundsordningen kräver. Lämnas "
             "tomt när den inte nämner något."
         ),
     )
-    attestation_days = _count("attestation_days", "Så många dagar efter sammanträdet.")
-    attestation_reminder_days = _count(
+    attestation_days = _create_number_field(
+        "attestation_days", "Så många dagar efter sammanträdet."
+    )
+    attestation_reminder_days = _create_number_field(
         "attestation_reminder_days", "Så många dagar efter sammanträdet."
     )
-    minutes_kept_at = TextField(_called("minutes_kept_at"), "Skriv var protokollen förvaras.")
-    board_seats = _count(
+    minutes_kept_at = TextField(_get_label("minutes_kept_at"), "Skriv var protokollen förvaras.")
+    board_seats = _create_number_field(
         "board_seats",
         "Vakanta platser räknas med. 0 betyder så många som är tillsatta.",
         "Skriv ett antal, eller 0.",
     )
     appeal_text = LongTextField(
-        _called("appeal_text"), "Skriv hur ett beslut överklagas.", limit=3000
+        _get_label("appeal_text"), "Skriv hur ett beslut överklagas.", limit=3000
     )
     appeal_court = LongTextField(
-        _called("appeal_court"),
+        _get_label("appeal_court"),
         limit=_ADDRESS,
         description=(
             "Namn och postadress, en rad för varje del. Anges i alla överklagandehänvisningar."
         ),
     )
     decisions_by_mail = BooleanField(
-        _called("decisions_by_mail"),
+        _get_label("decisions_by_mail"),
         description=(
             "På de publika sidorna kan den som vill lämna sin e-postadress och få ett "
             "e-postmeddelande när ett protokoll är justerat."
         ),
     )
     papers_by_link = BooleanField(
-        _called("papers_by_link"),
+        _get_label("papers_by_link"),
         description=(
             "Alla kallade utom kansliet får en egen länk, som gäller till 30 dagar efter "
             "sammanträdet. Det som är sekretessmarkerat visas aldrig där. Slår du av detta slutar "
@@ -103,33 +107,33 @@ class SettingsForm(InlineConflictForm):
         ),
     )
     arrivals_by_mail = BooleanField(
-        _called("arrivals_by_mail"),
+        _get_label("arrivals_by_mail"),
         description="Det som kommer in inom kort tid samlas i ett meddelande. Meddelandena "
         "skickas på vardagar.",
     )
-    report_days_before = _count(
+    report_days_before = _create_number_field(
         "report_days_before",
         "Räknat från rapportens sista dag. En påminnelse skickas också på den dagen.",
     )
-    report_days_after = _count("report_days_after")
-    smallest_group = _count(
+    report_days_after = _create_number_field("report_days_after")
+    smallest_group = _create_number_field(
         "smallest_group", "Mindre grupper döljs i sammanställningar för styrelsen och allmänheten."
     )
-    smallest_answers = _count(
+    smallest_answers = _create_number_field(
         "smallest_answers", "Resultat som bygger på färre svar döljs utanför kansliet."
     )
-    interim_report = BooleanField(_called("interim_report"))
-    equity_percent = _count(
+    interim_report = BooleanField(_get_label("interim_report"))
+    equity_percent = _create_number_field(
         "equity_percent", "Av årets medlemsbidrag. Ett större eget kapital påpekas i bokslutet."
     )
-    move_percent = _count(
+    move_percent = _create_number_field(
         "move_percent", "Så stor del av en insats belopp för ett år får flyttas mellan kostnader."
     )
-    board_shown_tolerance_hours = _count(
+    board_shown_tolerance_hours = _create_number_field(
         "board_shown_tolerance_hours", "Är ett anslag borta längre än så bryts överklagandetiden."
     )
     login_second_factor = RadioField(
-        _called("login_second_factor"),
+        _get_label("login_second_factor"),
         choices=dict(domain.LOGIN_FACTOR_WORDS),
         description=(
             "När inloggningen ska fråga efter en kod eller en passnyckel. Vid en underskrift "
@@ -137,56 +141,57 @@ class SettingsForm(InlineConflictForm):
         ),
     )
     per_capsulam = BooleanField(
-        _called("per_capsulam"),
+        _get_label("per_capsulam"),
         description=(
             "Formen saknar stöd i lagen om finansiell samordning, och ett beslut kan bli upphävt "
             "om det överklagas. Ett kort sammanträde på distans eller ett beslut på "
             "delegation är säkrare. Slå på den bara om arbetsordningen medger formen."
         ),
     )
-    published_months = _count(
+    published_months = _create_number_field(
         "published_months",
         "Sedan avpubliceras de automatiskt. 0 betyder tills vidare.",
         "Skriv ett antal månader, eller 0.",
     )
     data_protection_contact = LongTextField(
-        _called("data_protection_contact"),
+        _get_label("data_protection_contact"),
         limit=_ADDRESS,
         description="Kontaktperson och kontaktuppgifter. Lämnas det tomt gäller förbundets egna "
         "uppgifter.",
     )
     data_protection_officer = LongTextField(
-        _called("data_protection_officer"),
+        _get_label("data_protection_officer"),
         limit=_ADDRESS,
         description="Namn, e-postadress och telefon. Visas för alla på sidan om personuppgifter.",
     )
     case_pattern = TextField(
-        _called("case_pattern"),
+        _get_label("case_pattern"),
         "Skriv ett mönster.",
         limit=60,
         description="{nummer} är löpnumret, {år} året. {nummer:4} ger fyra siffror och {år:2} två.",
     )
     register_on_web = BooleanField(
-        _called("register_on_web"),
+        _get_label("register_on_web"),
         description="Utan filer. Det som någon har skrivit visas först när kansliet har valt det.",
     )
     archive_authority = TextField(
-        _called("archive_authority"), description="Till exempel kommunstyrelsen i en medlemskommun."
+        _get_label("archive_authority"),
+        description="Till exempel kommunstyrelsen i en medlemskommun.",
     )
     records_kept_elsewhere = LongTextField(
-        _called("records_kept_elsewhere"),
+        _get_label("records_kept_elsewhere"),
         limit=3000,
         description="Till exempel personalakter och bokföring, och var de finns. Står i "
         "dokumenthanteringsplanen.",
     )
     data_processor = LongTextField(
-        _called("data_processor"),
+        _get_label("data_processor"),
         limit=_ADDRESS,
         description="Vem som sköter servern och e-posten, och i vilket land. Visas för alla.",
     )
-    term_years = _count("term_years")
+    term_years = _create_number_field("term_years")
     term_starts = TextField(
-        _called("term_starts"),
+        _get_label("term_starts"),
         "Skriv månad och dag.",
         limit=30,
         description="Månad och dag, till exempel 04-01.",
@@ -194,4 +199,6 @@ class SettingsForm(InlineConflictForm):
 
     def to_charter(self, stored: Charter) -> Charter:
         """Return the stored settings with what was typed; those left off the page are kept."""
-        return domain.as_kept(replace(domain.as_written(stored), **self.service_kwargs))
+        return domain.to_stored_patterns(
+            replace(domain.to_display_patterns(stored), **self.service_kwargs)
+        )

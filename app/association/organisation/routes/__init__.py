@@ -18,9 +18,9 @@ from app.association.organisation.domain.features import check_features, list_la
 from app.association.organisation.domain.numbers import Numbered
 from app.association.organisation.domain.seats import (
     Shortcoming,
-    ending_soon,
-    organisation_number,
-    shortcomings,
+    group_ending_seats,
+    list_shortcomings,
+    normalize_organisation_number,
 )
 from app.association.organisation.domain.settings import SETTINGS, group_shown_settings
 from app.association.organisation.domain.terms import ASK_AHEAD, find_earlier_board_end
@@ -49,33 +49,33 @@ pages = Blueprint("association", __name__)
 def index() -> ViewResponse:
     """Show the association: facts, members, bodies, office, notice boards, what is missing."""
     session, day = db.session(), clock.today()
-    members = queries.members(session)
-    bodies = queries.bodies(session)
-    seats = queries.all_seats_at(session, day)
+    members = queries.list_members(session)
+    bodies = queries.list_bodies(session)
+    seats = queries.list_all_seats_on(session, day)
     association = queries.get_association(session)
-    boards = queries.notice_boards(session, day)
+    boards = queries.list_notice_boards(session, day)
     return render_template(
         "association/organisation/index.html",
         facts=association,
         members=members,
         party_words=domain.PARTY_WORDS,
-        bodies=[(b, sum(seat.body_id == b.id for seat in seats)) for b in bodies],
+        bodies=[(body, sum(seat.body_id == body.id for seat in seats)) for body in bodies],
         body_words=domain.BODY_WORDS,
         outside=[
             seat for seat in seats if seat.body_id is None and seat.role is not Role.APPLICANT
         ],
         boards=boards,
-        missing=_missing(session, seats, has_boards=bool(boards)),
+        missing=_list_missing_links(session, seats, has_boards=bool(boards)),
         entries=audit_log.list_entries(session, association),
         may_manage=require_actor().may(domain.MANAGE_ASSOCIATION),
     )
 
 
-def _missing(
+def _list_missing_links(
     session: Session, seats: list[queries.SeatRow], *, has_boards: bool
 ) -> list[PanelLink]:
     """List what the rules say is missing today, each with its place (F1, F7, F9, F11)."""
-    board = queries.board(session)
+    board = queries.get_board(session)
     places = {
         "members": f"{url_for('association.index')}#medlemmar",
         "board": url_for("association.body", body_id=board.id),
@@ -86,22 +86,22 @@ def _missing(
     members = queries.list_member_boards(session, today)
     lines = [
         (shortcoming.text, places[shortcoming.place])
-        for shortcoming in _shortcomings(session, members, seated, today)
+        for shortcoming in _list_shortcomings(session, members, seated, today)
     ]
-    if not queries.charter(session).data_protection_officer:
+    if not queries.get_charter(session).data_protection_officer:
         settings = f"{url_for('association.settings')}#data_protection_officer"
         lines.append(("Dataskyddsombudets kontaktuppgifter saknas.", settings))
-    if Feature.MEETINGS not in queries.hidden_features(session):
-        if not queries.charter(session).appeal_court:
+    if Feature.MEETINGS not in queries.get_hidden_features(session):
+        if not queries.get_charter(session).appeal_court:
             court = f"{url_for('association.settings')}#appeal_court"
             lines.append(("Förvaltningsrätten som beslut överklagas till saknas.", court))
         if not has_boards:
             lines.append(("Ingen anslagstavla är registrerad.", "#anslagstavlor"))
-        lines += _board_gaps(members)
+        lines += _list_notice_board_gaps(members)
     return [PanelLink(text, href, kind="warning") for text, href in lines]
 
 
-def _board_gaps(members: Sequence[queries.MemberBoard]) -> list[tuple[str, str]]:
+def _list_notice_board_gaps(members: Sequence[queries.MemberBoard]) -> list[tuple[str, str]]:
     """List the members that lack a notice board or a registrar's address, with where to add it."""
     gaps = []
     for row in members:
@@ -117,16 +117,16 @@ def _board_gaps(members: Sequence[queries.MemberBoard]) -> list[tuple[str, str]]
     return gaps
 
 
-def _shortcomings(
+def _list_shortcomings(
     session: Session,
     members: Sequence[queries.MemberBoard],
     seats: Sequence[queries.SeatRow],
     day: date,
 ) -> list[Shortcoming]:
-    return shortcomings(
+    return list_shortcomings(
         {member.member_id: (member.member_name, member.party_type) for member in members},
         seats,
-        queries.charter(session),
+        queries.get_charter(session),
         day,
         outside_region={member.member_id for member in members if member.outside_region},
     )
@@ -152,11 +152,11 @@ def edit() -> ViewResponse:
 @requires(domain.SEE_ASSOCIATION)
 def settings() -> ViewResponse:
     """Show what the charter and the rules of procedure decide; the office changes it."""
-    charter = queries.charter(db.session())
-    hidden = queries.hidden_features(db.session())
+    charter = queries.get_charter(db.session())
+    hidden = queries.get_hidden_features(db.session())
     groups = group_shown_settings(hidden)
     left_out = dict.fromkeys(set(SETTINGS).difference(*groups.values()))
-    form = SettingsForm.with_fields(left_out, obj=domain.as_written(charter))
+    form = SettingsForm.with_fields(left_out, obj=domain.to_display_patterns(charter))
     may_manage = require_actor().may(domain.MANAGE_ASSOCIATION)
     if form.is_submitted() and not may_manage:
         abort(403)
@@ -166,10 +166,10 @@ def settings() -> ViewResponse:
         return flash_and_redirect("Inställningarna är sparade.", "association.settings")
     return form.render(
         "association/organisation/settings.html",
-        charter=domain.as_written(charter),
-        default=domain.as_written(domain.Charter()),
+        charter=domain.to_display_patterns(charter),
+        default=domain.to_display_patterns(domain.Charter()),
         # New and upgraded associations start with different settings for the links.
-        changed=domain.differing(charter).keys() - {"papers_by_link"},
+        changed=domain.diff_from_defaults(charter).keys() - {"papers_by_link"},
         may_manage=may_manage,
         groups=groups,
         used=list_labels(set(Feature) - hidden),
@@ -178,8 +178,10 @@ def settings() -> ViewResponse:
     )
 
 
-_KEPT = "kom-igang"
-_KNOWN = "kom-igang-kod"  # set in the signed cookie once the set-up code has been entered
+_ANSWERS_KEY = "kom-igang"
+_CODE_ENTERED_KEY = (
+    "kom-igang-kod"  # set in the signed cookie once the set-up code has been entered
+)
 F = TypeVar("F", bound=Form)
 
 
@@ -196,7 +198,7 @@ class _Step:
 
 def _check_number(form: forms.SetUpAssociationForm) -> None:
     number = form.organisation_number
-    number.data = organisation_number(number.data or "")
+    number.data = normalize_organisation_number(number.data or "")
 
 
 def _check_members(form: forms.SetUpMembersForm) -> None:
@@ -230,24 +232,24 @@ _STEPS = (
 _BY_NAME = {step.name: step for step in _STEPS}
 
 
-def _only_when_empty() -> None:
+def _require_not_set_up() -> None:
     if queries.find_association(db.session()) is not None:
         raise NotFound
 
 
 def _may_set_up() -> bool:
     """Check that the visitor has entered the set-up code; only required in production."""
-    return not kernel_settings().production or _KNOWN in flask.session
+    return not kernel_settings().production or _CODE_ENTERED_KEY in flask.session
 
 
-def _kept() -> dict[str, dict[str, Any]]:
-    kept: dict[str, dict[str, Any]] = flask.session.get(_KEPT, {})
-    return kept
+def _get_saved_answers() -> dict[str, dict[str, Any]]:
+    answers: dict[str, dict[str, Any]] = flask.session.get(_ANSWERS_KEY, {})
+    return answers
 
 
-def _steps(current: str) -> list[dict[str, Any]]:
+def _build_stepper(current: str) -> list[dict[str, Any]]:
     """Return the steps as the component ``stepper`` wants them."""
-    states = dict.fromkeys(_kept(), "done") | {current: "current"}
+    states = dict.fromkeys(_get_saved_answers(), "done") | {current: "current"}
     names = [(step.name, step.label) for step in _STEPS] + [("kontrollera", "Kontrollera")]
     return [
         {"label": label, "state": states.get(name, "coming"), "date": None, "note": None}
@@ -255,28 +257,30 @@ def _steps(current: str) -> list[dict[str, Any]]:
     ]
 
 
-def _next() -> ViewResponse:
+def _redirect_to_next_step() -> ViewResponse:
     """Go to the first step that has not been answered, or to the check."""
-    left = next((step.name for step in _STEPS if step.name not in _kept()), None)
-    if left is None:
+    step_name = next((step.name for step in _STEPS if step.name not in _get_saved_answers()), None)
+    if step_name is None:
         return redirect_to("association.set_up_check")
-    return redirect_to("association.set_up_step", name=left)
+    return redirect_to("association.set_up_step", name=step_name)
 
 
 @pages.route("/kom-igang", methods=GET_POST)
 @requires(PUBLIC)
 def set_up() -> ViewResponse:
     """Introduce the set-up; in production, ask for the code that the server prints."""
-    _only_when_empty()
+    _require_not_set_up()
     if _may_set_up():
-        return render_template("association/organisation/set_up.html", started=bool(_kept()))
+        return render_template(
+            "association/organisation/set_up.html", started=bool(_get_saved_answers())
+        )
     form = forms.SetUpCodeForm()
     if form.validate_on_submit():
         with form.catch_domain_errors():
             startup.check_set_up_code(kernel_settings().secret_key, form.code.data or "")
         if not form.summary_errors:
-            flask.session[_KNOWN] = True
-            return _next()
+            flask.session[_CODE_ENTERED_KEY] = True
+            return _redirect_to_next_step()
     return form.render("association/organisation/set_up_code.html", command=COMMAND)
 
 
@@ -284,145 +288,152 @@ def set_up() -> ViewResponse:
 @requires(PUBLIC)
 def set_up_step(name: str) -> ViewResponse:
     """Show one step of the set-up wizard, save its answers and go to the next."""
-    _only_when_empty()
+    _require_not_set_up()
     if not _may_set_up():
         return redirect_to("association.set_up")
     step = db.or_404(_BY_NAME.get(name))
-    form = step.form(data=_kept().get(name, step.start))
+    form = step.form(data=_get_saved_answers().get(name, step.start))
     if form.validate_on_submit():
         with form.catch_domain_errors():
             step.check(form)
         if not form.summary_errors:
-            flask.session[_KEPT] = _kept() | {name: form.service_kwargs}
-            return _next()
+            flask.session[_ANSWERS_KEY] = _get_saved_answers() | {name: form.service_kwargs}
+            return _redirect_to_next_step()
     return form.render(
-        f"association/organisation/set_up_{name}.html", steps=_steps(name), back=_back(step)
+        f"association/organisation/set_up_{name}.html",
+        steps=_build_stepper(name),
+        back=_build_previous_step_url(step),
     )
 
 
-def _back(step: _Step) -> str:
-    at = _STEPS.index(step)
-    if at == 0:
+def _build_previous_step_url(step: _Step) -> str:
+    index = _STEPS.index(step)
+    if index == 0:
         return url_for("association.set_up")
-    return url_for("association.set_up_step", name=_STEPS[at - 1].name)
+    return url_for("association.set_up_step", name=_STEPS[index - 1].name)
 
 
-def _answered(form: type[F], name: str) -> F:
+def _load_step_form(form: type[F], name: str) -> F:
     """Return a step's form filled with what was kept, for reading."""
-    return form(formdata=None, data=_kept()[name])
+    return form(formdata=None, data=_get_saved_answers()[name])
 
 
 @pages.route("/kom-igang/kontrollera", methods=GET_POST)
 @requires(PUBLIC)
 def set_up_check() -> ViewResponse:
     """Show all set-up answers, ask for a password, and create the association."""
-    _only_when_empty()
+    _require_not_set_up()
     if not _may_set_up():
         return redirect_to("association.set_up")
-    if any(step.name not in _kept() for step in _STEPS):
-        return _next()
+    if any(step.name not in _get_saved_answers() for step in _STEPS):
+        return _redirect_to_next_step()
     form = forms.SetUpPasswordForm()
-    if form.validate_on_submit() and (login := form.run_for_result(_make, form)):
+    if form.validate_on_submit() and (login := form.run_for_result(_create_association, form)):
         start_session(login)  # also forgets the answers and the code
         return flash_and_redirect("Förbundet är skapat och du är inloggad.", "overview.index")
-    features_form = _answered(FeaturesForm, "delar")
-    chosen = features_form.to_features()
-    given = _whole_answer()
-    present = {party for _, party in given["members"]}
-    given["members"] = [(name, domain.PARTY_WORDS[party]) for name, party in given["members"]]
-    missing = [domain.MISSING_WORDS[party] for party in domain.PartyType if party not in present]
-    steps = _steps("kontrollera")
+    features_form = _load_step_form(FeaturesForm, "delar")
+    features = features_form.to_features()
+    answers = _collect_answers()
+    party_types = {party for _, party in answers["members"]}
+    answers["members"] = [(name, domain.PARTY_WORDS[party]) for name, party in answers["members"]]
+    missing = [
+        domain.MISSING_WORDS[party] for party in domain.PartyType if party not in party_types
+    ]
+    steps = _build_stepper("kontrollera")
     return form.render(
         "association/organisation/set_up_check.html",
         steps=steps,
         missing=missing,
         numbered=Numbered,
-        used=list_labels(chosen),
-        group_name=features_form.group_name.data if Feature.APPLICATIONS in chosen else "",
-        **given,
+        used=list_labels(features),
+        group_name=features_form.group_name.data if Feature.APPLICATIONS in features else "",
+        **answers,
     )
 
 
-def _whole_answer() -> dict[str, Any]:
+def _collect_answers() -> dict[str, Any]:
     """Return the answers of all set-up steps as arguments for the service."""
     return {
-        "facts": _answered(forms.SetUpAssociationForm, "forbundet").to_dataclass(
+        "facts": _load_step_form(forms.SetUpAssociationForm, "forbundet").to_dataclass(
             services.AssociationFacts
         ),
-        "members": _answered(forms.SetUpMembersForm, "medlemmar").to_members(),
-        "board_name": _answered(forms.SetUpBoardForm, "styrelsen").board_name.data,
-        "appeal_court": _answered(forms.SetUpBoardForm, "styrelsen").appeal_court.data or "",
-        "next_numbers": _answered(forms.SetUpBoardForm, "styrelsen").to_numbers(),
-        "director": _answered(forms.SetUpDirectorForm, "du").to_dataclass(
+        "members": _load_step_form(forms.SetUpMembersForm, "medlemmar").to_members(),
+        "board_name": _load_step_form(forms.SetUpBoardForm, "styrelsen").board_name.data,
+        "appeal_court": _load_step_form(forms.SetUpBoardForm, "styrelsen").appeal_court.data or "",
+        "next_numbers": _load_step_form(forms.SetUpBoardForm, "styrelsen").to_numbers(),
+        "director": _load_step_form(forms.SetUpDirectorForm, "du").to_dataclass(
             PersonFacts, title="förbundschef"
         ),
     }
 
 
-def _make(session: Session, form: forms.SetUpPasswordForm) -> sessions.SignedInAs:
+def _create_association(session: Session, form: forms.SetUpPasswordForm) -> sessions.SignedInAs:
     if form.password.data != form.again.data:
         raise DomainError("accounts.passwords_differ", field="again")
-    answers, features_form = _whole_answer(), _answered(FeaturesForm, "delar")
+    answers, features_form = _collect_answers(), _load_step_form(FeaturesForm, "delar")
     services.set_up(session, password=form.password.data or "", **answers)
-    user = db.or_404(accounts.user_by_email(session, answers["director"].email))
+    user = db.or_404(accounts.find_user_by_email(session, answers["director"].email))
     choose_features(
         session,
-        actor=sessions.actor_of(user),
+        actor=sessions.build_actor(user),
         features=features_form.to_features(),
         group_name=features_form.group_name.data or "",
     )
-    return sessions.open_for(session, user, user_agent=request.user_agent.string)
+    return sessions.open_session(session, user, user_agent=request.user_agent.string)
 
 
-def _found() -> queries.PageHead | None:
+def _get_cached_page_head() -> queries.PageHead | None:
     """Return the association; one statement per request."""
     if "association" not in g:
-        g.association = queries.page_head(db.session())
-    found: queries.PageHead | None = g.association
-    return found
+        g.association = queries.find_page_head(db.session())
+    head: queries.PageHead | None = g.association
+    return head
 
 
-def association_of_page() -> queries.PageHead | None:
+def find_association_for_header() -> queries.PageHead | None:
     """Return the association for the page's head; None when the database does not answer."""
     try:
-        return _found()
+        return _get_cached_page_head()
     except SQLAlchemyError:
         # This may be the page that tells that the database is gone.
         return None
 
 
-def set_up_first() -> ViewResponse | None:
+def redirect_to_set_up() -> ViewResponse | None:
     """Redirect visitors to the set-up while the installation has no association."""
     endpoint = request.endpoint or "static"
     if request.method != "GET" or endpoint in {"static", "health", "metrics"}:
         return None
     if endpoint.startswith("association.set_up") or current_actor() is not None:
         return None
-    return None if _found() else redirect_to("association.set_up")
+    return None if _get_cached_page_head() else redirect_to("association.set_up")
 
 
-def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+def list_association_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """List the office's tasks about members, notice boards and seats (rules F1, F7, F9)."""
     if not actor.may(domain.MANAGE_ASSOCIATION):
         return []
-    board = queries.board(session)
+    board = queries.get_board(session)
     meeting_seats = queries.list_meeting_seats(session, today)
     seats = [seat for seat in meeting_seats if seat.body_id == board.id]
     sitting = [seat for seat in seats if seat.valid_from <= today <= (seat.valid_to or date.max)]
-    ending = [
+    tasks = [
         Task(
-            text=_ending_words(names),
+            text=_describe_ending_seats(names),
             href=url_for("association.new_term")
             if 2 * len(names) > len(sitting)
             else url_for("association.body", body_id=board.id),
             due=day,
             rule="mandatperiodens slut",
         )
-        for day, names in ending_soon(seats, today).items()
+        for day, names in group_ending_seats(seats, today).items()
     ]
-    ending += [
+    tasks += [
         Task(
-            text=f"Ange sista dag i {domain.in_text(seat.body_name or '')} för {seat.name}",
+            text=(
+                f"Ange sista dag i {domain.format_mid_sentence(seat.body_name or '')} för "
+                f"{seat.name}"
+            ),
             href=url_for("association.edit_seat", seat_id=seat.id),
             due=last_day,
             rule="sista dagen i styrelsen",
@@ -433,22 +444,24 @@ def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]
         and last_day <= today + ASK_AHEAD
     ]
     members = queries.list_member_boards(session, today)
-    if lacking := _shortcomings(session, members, sitting, today):
-        words = pluralize(len(lacking), "En sak saknas", "saker saknas")
-        text = f"{words} bland medlemmar och uppdrag i styrelsen"
-        ending.append(Task(text=text, href=url_for("association.index")))
-    if (gaps := _board_gaps(members)) and Feature.MEETINGS not in queries.hidden_features(session):
-        ending.append(
+    if problems := _list_shortcomings(session, members, sitting, today):
+        count_text = pluralize(len(problems), "En sak saknas", "saker saknas")
+        text = f"{count_text} bland medlemmar och uppdrag i styrelsen"
+        tasks.append(Task(text=text, href=url_for("association.index")))
+    if (
+        gaps := _list_notice_board_gaps(members)
+    ) and Feature.MEETINGS not in queries.get_hidden_features(session):
+        tasks.append(
             Task(
                 text="Ange medlemmarnas anslagstavlor och registratorer",
                 href=gaps[0][1] if len(gaps) == 1 else url_for("association.index"),
                 rule="justeringen anslås hos varje kommun och region",
             )
         )
-    return ending
+    return tasks
 
 
-def _ending_words(names: list[str]) -> str:
+def _describe_ending_seats(names: list[str]) -> str:
     if len(names) == 1:
         return f"Begär att en efterträdare till {names[0]} utses i styrelsen"
     return f"Begär att {len(names)} nya utses i styrelsen: uppdragen löper ut"

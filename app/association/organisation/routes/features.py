@@ -24,22 +24,24 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 def features() -> ViewResponse:
     """Choose the features; ask once more before open work is hidden."""
     session = db.session()
-    hidden = queries.hidden_features(session)
-    form = FeaturesForm(data={"features": [f.value for f in Feature if f not in hidden]})
+    hidden = queries.get_hidden_features(session)
+    form = FeaturesForm(
+        data={"features": [feature.value for feature in Feature if feature not in hidden]}
+    )
     has_group = queries.find_preparatory_group(session, clock.today()) is not None
     open_work: list[str] = []
     to_hide = ""
     if form.validate_on_submit():
-        chosen = form.to_features()
+        chosen_features = form.to_features()
         with form.catch_domain_errors():
-            check_features(chosen)
-            to_hide = " ".join(sorted(set(Feature) - chosen))
+            check_features(chosen_features)
+            to_hide = " ".join(sorted(set(Feature) - chosen_features))
             if request.form.get("confirmed") != to_hide:
-                open_work = _list_open_work(hidden, set(Feature) - chosen)
+                open_work = _list_open_work(hidden, set(Feature) - chosen_features)
         if not (form.summary_errors or open_work) and form.run_service(
             choose_features,
             actor=require_actor(),
-            features=chosen,
+            features=chosen_features,
             group_name="" if has_group else form.group_name.data or "",
         ):
             return flash_and_redirect("Valet av delar är sparat.", "association.settings")

@@ -20,24 +20,28 @@ _PAGE = "/forbundet/nummer"
 @requires(SEE_ASSOCIATION)
 def next_numbers() -> ViewResponse:
     """Show the next number of every series in a year."""
-    return _page(_form())
+    return _render_next_numbers(_build_form())
 
 
 @routes.pages.post(_PAGE)
 @requires(MANAGE_ASSOCIATION)
 def set_next_numbers() -> ViewResponse:
     """Save the next numbers that were changed."""
-    form = _form()
+    form = _build_form()
     if form.validate_on_submit() and form.run_service(
-        services.set_next_numbers, actor=require_actor(), wanted=form.changed()
+        services.set_next_numbers, actor=require_actor(), next_numbers=form.changed()
     ):
-        now = [series.written(number) for series, number in form.changed()]
-        told = f"Nästa nummer blir {', '.join(now)}." if now else "Inget nummer är ändrat."
-        return flash_and_redirect(told, "association.next_numbers", ar=_year())
-    return _page(form)
+        new_numbers = [series.written(number) for series, number in form.changed()]
+        message = (
+            f"Nästa nummer blir {', '.join(new_numbers)}."
+            if new_numbers
+            else "Inget nummer är ändrat."
+        )
+        return flash_and_redirect(message, "association.next_numbers", ar=_get_year_or_404())
+    return _render_next_numbers(form)
 
 
-def _years() -> range:
+def _get_selectable_years() -> range:
     """Return last, this and next year.
 
     Last year's minutes may still be unwritten, and a series may continue over New Year.
@@ -45,32 +49,33 @@ def _years() -> range:
     return range(clock.today().year - 1, clock.today().year + 2)
 
 
-def _year() -> int:
+def _get_year_or_404() -> int:
     year = request.args.get("ar", clock.today().year, type=int)
-    if year not in _years():
+    if year not in _get_selectable_years():
         raise NotFound
     return year
 
 
-def _form() -> NextNumbersForm:
+def _build_form() -> NextNumbersForm:
     session = db.session()
-    found = services.series_of_year(session, _year())
+    all_series = services.list_number_series(session, _get_year_or_404())
     return NextNumbersForm.of(
-        [(series, counters.get_last(session, series.counter) + 1) for series in found], _year()
+        [(series, counters.get_last(session, series.counter) + 1) for series in all_series],
+        _get_year_or_404(),
     )
 
 
-def _page(form: NextNumbersForm) -> ViewResponse:
-    session, year = db.session(), _year()
-    logged = audit_log.list_entries(session, queries.get_association(session))
+def _render_next_numbers(form: NextNumbersForm) -> ViewResponse:
+    session, year = db.session(), _get_year_or_404()
+    entries = audit_log.list_entries(session, queries.get_association(session))
     return form.render(
         "association/organisation/next_numbers.html",
         year=year,
-        years=year_tabs(_years(), year, ".next_numbers", "ar"),
+        years=year_tabs(_get_selectable_years(), year, ".next_numbers", "ar"),
         groups=[
-            (heading, [(series, counters.get(session, series.counter)) for series in found])
-            for heading, found in groupby(form.series, key=lambda series: series.numbered)
+            (heading, [(series, counters.get(session, series.counter)) for series in group])
+            for heading, group in groupby(form.series, key=lambda series: series.numbered)
         ],
-        entries=[one for one in logged if one.action == "association.next_number"],
+        entries=[entry for entry in entries if entry.action == "association.next_number"],
         may_manage=require_actor().may(MANAGE_ASSOCIATION),
     )

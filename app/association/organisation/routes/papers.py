@@ -30,31 +30,33 @@ def papers() -> ViewResponse:
     """Preview the documents' look; upload or remove a logotype or letterhead."""
     session, form = db.session(), PapersForm()
     if form.validate_on_submit():
-        gone = request.form.get("remove", "")
-        if gone in _WORDS and form.run_service(
-            file_services.remove_branding, actor=require_actor(), asset=gone
+        slot_to_remove = request.form.get("remove", "")
+        if slot_to_remove in _WORDS and form.run_service(
+            file_services.remove_branding, actor=require_actor(), asset=slot_to_remove
         ):
             return flash_and_redirect(
-                f"{_WORDS[gone]} är borttagen. {_FROM_NOW}", "association.papers"
+                f"{_WORDS[slot_to_remove]} är borttagen. {_FROM_NOW}", "association.papers"
             )
-        chosen = form.chosen(LOGOTYPE, LETTERHEAD)
-        if chosen and form.run_service(
-            file_services.upload_branding, actor=require_actor(), files=chosen
+        uploads = form.chosen(LOGOTYPE, LETTERHEAD)
+        if uploads and form.run_service(
+            file_services.upload_branding, actor=require_actor(), files=uploads
         ):
-            told = f"Sparat. Så här ser nya dokument ut. {_FROM_NOW}"
-            return flash_and_redirect(told, "association.papers")
-    kept = files.get_current_stationery(session)
-    worn = {
-        what: file for what, row in kept.items() if what in _WORDS and (file := row.file_version)
+            message = f"Sparat. Så här ser nya dokument ut. {_FROM_NOW}"
+            return flash_and_redirect(message, "association.papers")
+    stationery = files.get_current_stationery(session)
+    branding_files = {
+        slot: file
+        for slot, row in stationery.items()
+        if slot in _WORDS and (file := row.file_version)
     }
-    facts = (one.data or {}) if (one := worn.get(LETTERHEAD)) else {}
+    facts = (letterhead.data or {}) if (letterhead := branding_files.get(LETTERHEAD)) else {}
     return form.render(
         "association/organisation/papers.html",
-        worn=worn,
+        worn=branding_files,
         facts=facts,
         lacks_font=bool(facts.get("font")) and not libreoffice.has_font(facts["font"]),
         shown=[
-            (kind, _version(kind))
+            (kind, _hash_example(kind))
             for kind in (KALLELSE, PROTOKOLL)
             if libreoffice.find_executable()
         ],
@@ -62,7 +64,9 @@ def papers() -> ViewResponse:
             {
                 "text": kind.title,
                 "href": url_for("association.paper", document=kind.name),
-                "state": "Egen mall" if file_services.read_custom_template(kept, kind) else "",
+                "state": "Egen mall"
+                if file_services.read_custom_template(stationery, kind)
+                else "",
                 "kind": "done",
             }
             for kind in sorted(KINDS.values(), key=lambda kind: kind.title)
@@ -74,23 +78,26 @@ def papers() -> ViewResponse:
 @requires(domain.MANAGE_ASSOCIATION)
 def paper(document: str) -> ViewResponse:
     """Preview one kind of document; upload a custom template or restore Klubba's."""
-    kind, form = _kind(document), PapersForm()
+    kind, form = _get_kind_or_404(document), PapersForm()
     if form.validate_on_submit():
         if "remove" in request.form:
             if form.run_service(file_services.reset_template, actor=require_actor(), kind=kind):
-                told = f"Klubbas mall används igen. {_FROM_NOW}"
-                return flash_and_redirect(told, "association.paper", document=document)
-        elif (chosen := form.chosen("template")) and form.run_service(
-            file_services.upload_template, actor=require_actor(), kind=kind, file=chosen["template"]
+                message = f"Klubbas mall används igen. {_FROM_NOW}"
+                return flash_and_redirect(message, "association.paper", document=document)
+        elif (uploads := form.chosen("template")) and form.run_service(
+            file_services.upload_template,
+            actor=require_actor(),
+            kind=kind,
+            file=uploads["template"],
         ):
-            told = f"Mallen är granskad och används från och med nu. {_FROM_NOW}"
-            return flash_and_redirect(told, "association.paper", document=document)
+            message = f"Mallen är granskad och används från och med nu. {_FROM_NOW}"
+            return flash_and_redirect(message, "association.paper", document=document)
     return form.render(
         "association/organisation/paper.html",
         kind=kind,
         own=file_services.read_custom_template(files.get_current_stationery(db.session()), kind),
-        version=_version(kind),
-        **_pictures(kind),
+        version=_hash_example(kind),
+        **_build_preview_context(kind),
     )
 
 
@@ -98,7 +105,7 @@ def paper(document: str) -> ViewResponse:
 @requires(domain.MANAGE_ASSOCIATION)
 def paper_template(document: str) -> ViewResponse:
     """Download the active template, to be restyled in Word."""
-    kind = _kind(document)
+    kind = _get_kind_or_404(document)
     content = file_services.read_active_template(files.get_current_stationery(db.session()), kind)
     return download(content, filename=f"mall-{kind.name}.docx", media_type=DOCX)
 
@@ -107,7 +114,11 @@ def paper_template(document: str) -> ViewResponse:
 @requires(domain.MANAGE_ASSOCIATION)
 def paper_example(document: str) -> ViewResponse:
     """Download an example of the document as a Word file."""
-    return download(_example(_kind(document)), filename=f"exempel-{document}.docx", media_type=DOCX)
+    return download(
+        _render_example(_get_kind_or_404(document)),
+        filename=f"exempel-{document}.docx",
+        media_type=DOCX,
+    )
 
 
 @pages.get(f"{_ONE}/sida/<int:sheet>.webp")
@@ -116,33 +127,33 @@ def paper_picture(document: str, sheet: int) -> ViewResponse:
     """Serve one page of the example document as an image."""
     try:
         picture = page_images.render_page(
-            libreoffice.to_preview_pdf(_example(_kind(document))), sheet
+            libreoffice.to_preview_pdf(_render_example(_get_kind_or_404(document))), sheet
         )
     except libreoffice.ConversionError:
         picture = None
     return Response(db.or_404(picture), mimetype="image/webp")
 
 
-def _kind(name: str) -> DocumentKind:
+def _get_kind_or_404(name: str) -> DocumentKind:
     return db.or_404(KINDS.get(name))
 
 
-def _example(kind: DocumentKind) -> bytes:
+def _render_example(kind: DocumentKind) -> bytes:
     session = db.session()
     return file_services.render_example(
-        session, kind, domain.letterhead(queries.get_association(session))
+        session, kind, domain.build_letterhead(queries.get_association(session))
     )
 
 
-def _version(kind: DocumentKind) -> str:
+def _hash_example(kind: DocumentKind) -> str:
     """Hash the example document, so that its image URLs change when it does."""
-    return hashlib.sha256(_example(kind)).hexdigest()[:12]
+    return hashlib.sha256(_render_example(kind)).hexdigest()[:12]
 
 
-def _pictures(kind: DocumentKind) -> dict[str, Any]:
+def _build_preview_context(kind: DocumentKind) -> dict[str, Any]:
     try:
         return {
-            "sizes": page_images.get_page_sizes(libreoffice.to_preview_pdf(_example(kind))),
+            "sizes": page_images.get_page_sizes(libreoffice.to_preview_pdf(_render_example(kind))),
             "why_not": "",
         }
     except libreoffice.ConversionError as error:

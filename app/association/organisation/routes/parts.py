@@ -11,7 +11,7 @@ from app.association.accounts.services import PersonFacts
 from app.association.accounts.services.matching import match_typed_person
 from app.association.organisation import domain, forms, queries, services
 from app.association.organisation.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION, BodyKind
-from app.association.organisation.domain.seats import next_to_fill
+from app.association.organisation.domain.seats import find_next_vacancy
 from app.association.organisation.forms.terms import CommitteeMemberSeatForm
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard, Seat
 from app.association.organisation.routes import pages
@@ -30,8 +30,8 @@ def new_member() -> ViewResponse:
     """Add a member organisation."""
     form = forms.MemberForm()
     if form.run_on_submit(services.add_member):
-        told = f"{form.name.data} är nu medlem."
-        return flash_and_redirect(told, "association.index", _anchor="medlemmar")
+        message = f"{form.name.data} är nu medlem."
+        return flash_and_redirect(message, "association.index", _anchor="medlemmar")
     return form.render("association/organisation/member.html", stored=None)
 
 
@@ -39,35 +39,37 @@ def new_member() -> ViewResponse:
 @requires(MANAGE_ASSOCIATION)
 def edit_member(member_id: int) -> ViewResponse:
     """Change a member organisation, or note that it has left."""
-    stored = queries.one(db.session(), MemberOrganisation, member_id)
-    form = forms.MemberEditForm(obj=stored)
+    member = queries.get_row(db.session(), MemberOrganisation, member_id)
+    form = forms.MemberEditForm(obj=member)
     if form.run_on_submit(services.edit_member, member_id=member_id):
         return flash_and_redirect("Medlemmen är sparad.", "association.index", _anchor="medlemmar")
-    return form.render("association/organisation/member.html", stored=stored)
+    return form.render("association/organisation/member.html", stored=member)
 
 
 @pages.post("/forbundet/medlemmar")
 @requires(MANAGE_ASSOCIATION)
 def order_members() -> ViewResponse:
     """Put the member organisations in another order, by a button or by dragging."""
-    present = [member.id for member in queries.members(db.session())]
+    member_ids = [member.id for member in queries.list_members(db.session())]
     with db.transaction() as session:
-        services.order_members(session, actor=require_actor(), order=_wanted_order(present))
+        services.order_members(
+            session, actor=require_actor(), order=_parse_requested_order(member_ids)
+        )
     if wants_json():
         return "", 204
     return redirect_to("association.index", _anchor="medlemmar")
 
 
-def _wanted_order(ids: list[int]) -> list[int]:
+def _parse_requested_order(ids: list[int]) -> list[int]:
     if "order" in request.form:
         return [int(part) for part in request.form["order"].split(",") if part.isdigit()]
-    act, _, number = request.form.get("do", "").partition(":")
-    step = {"up": -1, "down": 1}.get(act, 0)
+    action, _, number = request.form.get("do", "").partition(":")
+    step = {"up": -1, "down": 1}.get(action, 0)
     if not number.isdigit() or int(number) not in ids:
         return ids
-    at = ids.index(int(number))
-    to = max(0, min(at + step, len(ids) - 1))
-    ids.insert(to, ids.pop(at))
+    old_index = ids.index(int(number))
+    new_index = max(0, min(old_index + step, len(ids) - 1))
+    ids.insert(new_index, ids.pop(old_index))
     return ids
 
 
@@ -77,10 +79,12 @@ def new_body() -> ViewResponse:
     """Add a body."""
     form = forms.NewBodyForm(kind=BodyKind.PREPARATORY)
     if form.validate_on_submit() and (
-        made := form.run_for_result(services.add_body, actor=require_actor(), **form.service_kwargs)
+        created_body := form.run_for_result(
+            services.add_body, actor=require_actor(), **form.service_kwargs
+        )
     ):
-        told = f"{made.name} har lagts till. Lägg till dem som ingår i organet."
-        return flash_and_redirect(told, "association.body", body_id=made.id)
+        message = f"{created_body.name} har lagts till. Lägg till dem som ingår i organet."
+        return flash_and_redirect(message, "association.body", body_id=created_body.id)
     return form.render("association/organisation/body_form.html", stored=None)
 
 
@@ -88,15 +92,15 @@ def new_body() -> ViewResponse:
 @requires(MANAGE_ASSOCIATION)
 def edit_body(body_id: int) -> ViewResponse:
     """Change a body, or note that it has ended; the board only gets another name."""
-    stored = queries.body(db.session(), body_id)
-    of_board = stored.kind is BodyKind.BOARD
-    form = forms.BoardForm(obj=stored) if of_board else forms.BodyForm(obj=stored)
+    stored_body = queries.get_body(db.session(), body_id)
+    is_board = stored_body.kind is BodyKind.BOARD
+    form = forms.BoardForm(obj=stored_body) if is_board else forms.BodyForm(obj=stored_body)
     if form.validate_on_submit():
-        values = {"kind": stored.kind, "ended_on": None} | form.service_kwargs
+        values = {"kind": stored_body.kind, "ended_on": None} | form.service_kwargs
         if form.run_service(services.edit_body, actor=require_actor(), body_id=body_id, **values):
-            told = "Styrelsen är sparad." if of_board else "Organet är sparat."
-            return flash_and_redirect(told, "association.body", body_id=body_id)
-    return form.render("association/organisation/body_form.html", stored=stored)
+            message = "Styrelsen är sparad." if is_board else "Organet är sparat."
+            return flash_and_redirect(message, "association.body", body_id=body_id)
+    return form.render("association/organisation/body_form.html", stored=stored_body)
 
 
 @pages.route("/forbundet/anslagstavlor/ny", methods=GET_POST)
@@ -104,7 +108,7 @@ def edit_body(body_id: int) -> ViewResponse:
 def new_notice_board() -> ViewResponse:
     """Add a board on which the association announces (rule F7)."""
     form = forms.NewNoticeBoardForm()
-    form.offer(_board_owners())
+    form.offer(_list_possible_board_owners())
     if form.run_on_submit(services.add_notice_board):
         return flash_and_redirect(
             "Anslagstavlan är tillagd.", "association.index", _anchor="anslagstavlor"
@@ -116,20 +120,20 @@ def new_notice_board() -> ViewResponse:
 @requires(MANAGE_ASSOCIATION)
 def edit_notice_board(board_id: int) -> ViewResponse:
     """Change a notice board, or note that it is used no longer."""
-    stored = queries.one(db.session(), NoticeBoard, board_id)
-    form = forms.NoticeBoardForm(obj=stored)
-    form.offer(_board_owners(stored.member_organisation_id))
+    board = queries.get_row(db.session(), NoticeBoard, board_id)
+    form = forms.NoticeBoardForm(obj=board)
+    form.offer(_list_possible_board_owners(board.member_organisation_id))
     if form.run_on_submit(services.edit_notice_board, board_id=board_id):
         return flash_and_redirect(
             "Anslagstavlan är sparad.", "association.index", _anchor="anslagstavlor"
         )
-    return form.render("association/organisation/notice_board.html", stored=stored)
+    return form.render("association/organisation/notice_board.html", stored=board)
 
 
-def _board_owners(current_id: int | None = None) -> list[MemberOrganisation]:
+def _list_possible_board_owners(current_id: int | None = None) -> list[MemberOrganisation]:
     return [
         member
-        for member in queries.members(db.session())
+        for member in queries.list_members(db.session())
         if member.party_type in domain.PARTIES_WITH_BOARD or member.id == current_id
     ]
 
@@ -139,8 +143,8 @@ def _board_owners(current_id: int | None = None) -> list[MemberOrganisation]:
 def member_board(member_id: int) -> ViewResponse:
     """Ask which notice board belongs to a kommun or region that has none (rule F7)."""
     session = db.session()
-    member, form = queries.one(session, MemberOrganisation, member_id), forms.MemberBoardForm()
-    boards = queries.notice_boards(session, clock.today())
+    member, form = queries.get_row(session, MemberOrganisation, member_id), forms.MemberBoardForm()
+    boards = queries.list_notice_boards(session, clock.today())
     form.offer(board for board in boards if not (board.digital or board.member_organisation_id))
     if form.validate_on_submit() and form.run_service(
         services.set_member_board,
@@ -184,38 +188,42 @@ class _Place:
     def of_board(self) -> bool:
         return self.body is not None and self.body.kind is BodyKind.BOARD
 
-    def done(self, sentence: str) -> Response:
+    def redirect_back(self, message: str) -> Response:
         """Flash a message and redirect to this place's list of seats."""
         if self.body:
-            return flash_and_redirect(sentence, "association.body", body_id=self.body.id)
-        return flash_and_redirect(sentence, "association.office")
+            return flash_and_redirect(message, "association.body", body_id=self.body.id)
+        return flash_and_redirect(message, "association.office")
 
 
 @pages.get("/forbundet/organ/<int:body_id>")
 @requires(SEE_ASSOCIATION)
 def body(body_id: int) -> ViewResponse:
     """Show a body's current, past and future seats."""
-    found = queries.body(db.session(), body_id)
-    rows = queries.seats_in(db.session(), body_id=body_id)
-    return _seats_page(_Place(found), rows)
+    stored_body = queries.get_body(db.session(), body_id)
+    rows = queries.list_body_seats(db.session(), body_id=body_id)
+    return _render_seats(_Place(stored_body), rows)
 
 
 @pages.get("/forbundet/kansli")
 @requires(SEE_ASSOCIATION)
 def office() -> ViewResponse:
     """Show the office, the auditors and the applicants."""
-    return _seats_page(_Place(None), queries.seats_outside_bodies(db.session()))
+    return _render_seats(_Place(None), queries.list_seats_outside_bodies(db.session()))
 
 
-def _seats_page(place: _Place, rows: list[queries.SeatRow]) -> str:
+def _render_seats(place: _Place, rows: list[queries.SeatRow]) -> str:
     day = clock.today()
     return render_template(
         "association/organisation/seats.html",
         place=place,
         kind=domain.BODY_WORDS[place.body.kind] if place.body else "",
-        now=[r for r in rows if r.valid_from <= day and (not r.valid_to or r.valid_to >= day)],
-        coming=[r for r in rows if r.valid_from > day],
-        past=[r for r in rows if r.valid_to and r.valid_to < day],
+        now=[
+            row
+            for row in rows
+            if row.valid_from <= day and (not row.valid_to or row.valid_to >= day)
+        ],
+        coming=[row for row in rows if row.valid_from > day],
+        past=[row for row in rows if row.valid_to and row.valid_to < day],
         may_manage=require_actor().may(MANAGE_ASSOCIATION),
     )
 
@@ -224,7 +232,7 @@ def _seats_page(place: _Place, rows: list[queries.SeatRow]) -> str:
 @requires(MANAGE_ASSOCIATION)
 def new_seat(body_id: int) -> ViewResponse:
     """Give a person a seat in a body."""
-    return _seat_page(_Place(queries.body(db.session(), body_id)))
+    return _handle_seat_form(_Place(queries.get_body(db.session(), body_id)))
 
 
 @pages.route("/forbundet/organ/<int:body_id>/personer/ny", methods=GET_POST)
@@ -232,20 +240,34 @@ def new_seat(body_id: int) -> ViewResponse:
 def newcomer(body_id: int) -> ViewResponse:
     """Add a new person with a seat, then show the form again with the next vacancy."""
     session, day = db.session(), clock.today()
-    place, members = _Place(queries.body(session, body_id)), queries.members(session, day)
-    seats = queries.seats_in(session, body_id=body_id)
-    before = next((one for one in seats if one.id == request.args.get("efter", type=int)), None)
-    first, last = (before.valid_from, before.valid_to) if before else (day, _last_day(place))
-    held = [one for one in seats if (one.valid_to or date.max) >= max(first, day)]
-    usual: dict[str, Any] = {"valid_from": first, "valid_to": last, "role": before and before.role}
+    place, members = _Place(queries.get_body(session, body_id)), queries.list_members(session, day)
+    seats = queries.list_body_seats(session, body_id=body_id)
+    previous_seat = next(
+        (other for other in seats if other.id == request.args.get("efter", type=int)), None
+    )
+    first_day, last_day = (
+        (previous_seat.valid_from, previous_seat.valid_to)
+        if previous_seat
+        else (day, _suggest_last_day(place))
+    )
+    current_seats = [
+        other for other in seats if (other.valid_to or date.max) >= max(first_day, day)
+    ]
+    defaults: dict[str, Any] = {
+        "valid_from": first_day,
+        "valid_to": last_day,
+        "role": previous_seat and previous_seat.role,
+    }
     if place.of_board:
-        usual["role"], usual["member_organisation_id"] = next_to_fill([m.id for m in members], held)
-    usual["order_of_call"] = max((one.order_of_call for one in held), default=0) + 1
-    form = (forms.BoardNewcomerForm if place.of_board else forms.NewcomerForm)(**usual)
+        defaults["role"], defaults["member_organisation_id"] = find_next_vacancy(
+            [candidate.id for candidate in members], current_seats
+        )
+    defaults["order_of_call"] = max((other.order_of_call for other in current_seats), default=0) + 1
+    form = (forms.BoardNewcomerForm if place.of_board else forms.NewcomerForm)(**defaults)
     form.offer((), members, place.roles)
     if form.is_submitted():
         name = f"{form.given_name.data} {form.family_name.data}"
-        match = match_typed_person(accounts.people(session), name, form.email.data or "")
+        match = match_typed_person(accounts.list_people(session), name, form.email.data or "")
         form.same_as.choices = match.choices
     if form.validate_on_submit() and (
         seat := form.run_for_result(
@@ -257,10 +279,10 @@ def newcomer(body_id: int) -> ViewResponse:
         )
     ):
         member = f" för {seat.member_organisation.name}" if seat.member_organisation else ""
-        told = f"{seat.person.name} är nu {domain.ROLE_WORDS[seat.role]}{member}."
+        message = f"{seat.person.name} är nu {domain.ROLE_WORDS[seat.role]}{member}."
         if request.form.get("do") == "done":
-            return place.done(told)
-        return flash_and_redirect(told, "association.newcomer", body_id=body_id, efter=seat.id)
+            return place.redirect_back(message)
+        return flash_and_redirect(message, "association.newcomer", body_id=body_id, efter=seat.id)
     return form.render("association/organisation/newcomer.html", place=place)
 
 
@@ -268,37 +290,37 @@ def newcomer(body_id: int) -> ViewResponse:
 @requires(MANAGE_ASSOCIATION)
 def new_assignment() -> ViewResponse:
     """Give a person a role outside bodies."""
-    return _seat_page(_Place(None))
+    return _handle_seat_form(_Place(None))
 
 
 @pages.route("/forbundet/platser/<int:seat_id>", methods=GET_POST)
 @requires(MANAGE_ASSOCIATION)
 def edit_seat(seat_id: int) -> ViewResponse:
     """Change a seat, or end it by its last day."""
-    stored = queries.one(db.session(), Seat, seat_id)
-    return _seat_page(_Place(stored.body), stored)
+    stored = queries.get_row(db.session(), Seat, seat_id)
+    return _handle_seat_form(_Place(stored.body), stored)
 
 
-def _seat_page(place: _Place, stored: Seat | None = None) -> ViewResponse:
+def _handle_seat_form(place: _Place, stored: Seat | None = None) -> ViewResponse:
     session = db.session()
-    usual: dict[str, Any] = {}
+    defaults: dict[str, Any] = {}
     if stored is None:
-        usual = {"valid_from": clock.today(), "valid_to": _last_day(place)}
-        usual["person_id"] = request.args.get("person", type=int)
+        defaults = {"valid_from": clock.today(), "valid_to": _suggest_last_day(place)}
+        defaults["person_id"] = request.args.get("person", type=int)
     committee_seats = []
     if stored is not None and place.of_board:
         committee_seats = queries.list_committee_seats(session, stored.person_id, clock.today())
-    form = (CommitteeMemberSeatForm if committee_seats else place.form)(obj=stored, **usual)
-    form.offer(accounts.people(session), queries.members(session), place.roles)
+    form = (CommitteeMemberSeatForm if committee_seats else place.form)(obj=stored, **defaults)
+    form.offer(accounts.list_people(session), queries.list_members(session), place.roles)
     if form.validate_on_submit():
         values = form.to_values(place.body.id if place.body else None)
         ends_others = committee_seats and form["ends_committee_seats"].data
         edit = terms.edit_seat_with_committees if ends_others else services.edit_seat
         if stored is None:
             if form.run_service(services.add_seat, actor=require_actor(), values=values):
-                return place.done("Uppdraget är tillagt.")
+                return place.redirect_back("Uppdraget är tillagt.")
         elif form.run_service(edit, actor=require_actor(), seat_id=stored.id, values=values):
-            return place.done("Uppdraget är sparat.")
+            return place.redirect_back("Uppdraget är sparat.")
     return form.render(
         "association/organisation/seat.html",
         place=place,
@@ -307,24 +329,24 @@ def _seat_page(place: _Place, stored: Seat | None = None) -> ViewResponse:
     )
 
 
-def _last_day(place: _Place) -> date | None:
+def _suggest_last_day(place: _Place) -> date | None:
     """Return the last day to suggest: that of the others in the board, or of the term (F11)."""
     if place.body is None or not place.of_board:
         return None
     day = clock.today()
-    present = queries.seats_at(db.session(), body_id=place.body.id, day=day)
-    days = [row.valid_to for row in present if row.valid_to]
-    return max(days) if days else domain.term_end(day, queries.charter(db.session()))
+    current_seats = queries.list_seats_on(db.session(), body_id=place.body.id, day=day)
+    days = [row.valid_to for row in current_seats if row.valid_to]
+    return max(days) if days else domain.compute_term_end(day, queries.get_charter(db.session()))
 
 
 @pages.route("/forbundet/platser/<int:seat_id>/ta-bort", methods=GET_POST)
 @requires(MANAGE_ASSOCIATION)
 def remove_seat(seat_id: int) -> ViewResponse:
     """Confirm and then remove a seat that was entered by mistake."""
-    stored = queries.one(db.session(), Seat, seat_id)
-    name, place, form = stored.person.name, _Place(stored.body), Form()
+    seat = queries.get_row(db.session(), Seat, seat_id)
+    name, place, form = seat.person.name, _Place(seat.body), Form()
     if form.run_on_submit(services.remove_seat, seat_id=seat_id):
-        return place.done(f"Uppdraget för {name} är borttaget.")
+        return place.redirect_back(f"Uppdraget för {name} är borttaget.")
     return form.render(
         "association/organisation/seat_remove.html", place=place, seat_id=seat_id, name=name
     )
@@ -338,18 +360,18 @@ _EXAMPLE = "63"
 @requires(SEE_ASSOCIATION)
 def paragraph_patterns() -> ViewResponse:
     """Show how each body's § numbers are written."""
-    return _numbering_page(_form())
+    return _render_patterns(_build_pattern_form())
 
 
 @pages.post(_PAGE)
 @requires(MANAGE_ASSOCIATION)
 def add_paragraph_pattern() -> ViewResponse:
     """Add a pattern, or only show how it would read."""
-    form = _form()
+    form = _build_pattern_form()
     if form.validate_on_submit():
-        pattern = domain.pattern_as_kept(form.pattern.data or "")
+        pattern = domain.parse_typed_pattern(form.pattern.data or "")
         if request.form.get("do") == "show":
-            return _numbering_page(form, shown=_shown(form, pattern))
+            return _render_patterns(form, preview=_preview_pattern(form, pattern))
         if form.run_service(
             services.add_paragraph_pattern,
             actor=require_actor(),
@@ -358,61 +380,61 @@ def add_paragraph_pattern() -> ViewResponse:
             pattern=pattern,
         ):
             return flash_and_redirect("Mönstret är tillagt.", "association.paragraph_patterns")
-    return _numbering_page(form)
+    return _render_patterns(form)
 
 
 @pages.post(f"{_PAGE}/<int:pattern_id>/ta-bort")
 @requires(MANAGE_ASSOCIATION)
 def remove_paragraph_pattern(pattern_id: int) -> ViewResponse:
     """Remove a § number pattern that has not been used."""
-    form = _form()
+    form = _build_pattern_form()
     if form.run_service(
         services.remove_paragraph_pattern, actor=require_actor(), pattern_id=pattern_id
     ):
         return flash_and_redirect("Mönstret är borttaget.", "association.paragraph_patterns")
-    return _numbering_page(form)
+    return _render_patterns(form)
 
 
-def _form() -> forms.ParagraphPatternForm:
-    bodies = queries.bodies(db.session(), clock.today())
+def _build_pattern_form() -> forms.ParagraphPatternForm:
+    bodies = queries.list_bodies(db.session(), clock.today())
     return forms.ParagraphPatternForm.of(
         [(body.id, body.name) for body in bodies], clock.today().year
     )
 
 
-def _shown(form: forms.ParagraphPatternForm, pattern: str) -> str:
+def _preview_pattern(form: forms.ParagraphPatternForm, pattern: str) -> str:
     """Format an example § number; on an invalid pattern, add a form error and return ""."""
     with form.catch_domain_errors():
         domain.check_pattern("pattern", pattern)
     if form.summary_errors:
         return ""
-    return domain.filled(pattern, _EXAMPLE, form.from_year.data or clock.today().year)
+    return domain.fill_pattern(pattern, _EXAMPLE, form.from_year.data or clock.today().year)
 
 
-def _numbering_page(form: forms.ParagraphPatternForm, shown: str = "") -> ViewResponse:
+def _render_patterns(form: forms.ParagraphPatternForm, preview: str = "") -> ViewResponse:
     session = db.session()
-    charter = queries.charter(session)
-    names = {body.id: body.name for body in queries.bodies(session)}
+    charter = queries.get_charter(session)
+    names = {body.id: body.name for body in queries.list_bodies(session)}
     year = clock.today().year
     return form.render(
         "association/organisation/paragraph_patterns.html",
-        shown=shown,
+        shown=preview,
         may_manage=require_actor().may(MANAGE_ASSOCIATION),
-        own=_row(charter.paragraph_pattern, year),
+        own=_build_pattern_row(charter.paragraph_pattern, year),
         rows=[
             {
-                "id": one.id,
-                "body": names[one.body_id],
-                "from_year": one.from_year,
-                **_row(one.pattern, one.from_year),
+                "id": body_pattern.id,
+                "body": names[body_pattern.body_id],
+                "from_year": body_pattern.from_year,
+                **_build_pattern_row(body_pattern.pattern, body_pattern.from_year),
             }
-            for one in charter.paragraph_patterns
+            for body_pattern in charter.paragraph_patterns
         ],
     )
 
 
-def _row(pattern: str, year: int) -> dict[str, Any]:
+def _build_pattern_row(pattern: str, year: int) -> dict[str, Any]:
     return {
-        "pattern": domain.pattern_as_written(pattern),
-        "example": domain.filled(pattern, _EXAMPLE, year),
+        "pattern": domain.format_pattern_for_display(pattern),
+        "example": domain.fill_pattern(pattern, _EXAMPLE, year),
     }

@@ -7,7 +7,7 @@ from flask import request
 
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries
-from app.association.organisation.domain import MANAGE_ASSOCIATION, term_end
+from app.association.organisation.domain import MANAGE_ASSOCIATION, compute_term_end
 from app.association.organisation.domain.terms import suggest_first_day
 from app.association.organisation.forms.terms import TermForm
 from app.association.organisation.routes import pages
@@ -26,12 +26,12 @@ class _RollBackError(Exception):
 @requires(MANAGE_ASSOCIATION)
 def new_term() -> ViewResponse:
     session = db.session()
-    places, charter = terms.list_places(session), queries.charter(session)
+    places, charter = terms.list_places(session), queries.get_charter(session)
     holders = [place.holder for place in places if place.holder]
     first_day = suggest_first_day(holders, charter, clock.today())
-    last_day = term_end(first_day, charter)
-    form = TermForm.for_places(places, accounts.people(session), first_day, last_day)
-    board, action = queries.board(session), request.form.get("do")
+    last_day = compute_term_end(first_day, charter)
+    form = TermForm.for_places(places, accounts.list_people(session), first_day, last_day)
+    board, action = queries.get_board(session), request.form.get("do")
     if form.validate_on_submit() and action != "edit":
         values: dict[str, Any] = {
             "actor": require_actor(),
@@ -44,13 +44,13 @@ def new_term() -> ViewResponse:
             if form.run_service(terms.start_term, **values):
                 message = "Mandatperioden är sparad. Bjud in de nya under Personer."
                 return flash_and_redirect(message, "association.body", body_id=board.id)
-        elif change := _preview(form, values):
+        elif change := _preview_term(form, values):
             page = "association/organisation/term_review.html"
             return form.render(page, board=board, change=change)
     return form.render("association/organisation/term.html", board=board, places=places)
 
 
-def _preview(form: TermForm, values: dict[str, Any]) -> terms.TermChange | None:
+def _preview_term(form: TermForm, values: dict[str, Any]) -> terms.TermChange | None:
     """Make the change and roll it back, so that the review and its errors are the real ones."""
     change = None
     with suppress(_RollBackError), form.catch_domain_errors(), db.transaction() as session:

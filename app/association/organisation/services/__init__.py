@@ -11,9 +11,13 @@ from app.association.accounts import queries as accounts
 from app.association.accounts.services import PersonFacts, create_first_login
 from app.association.accounts.services.matching import find_or_create_person
 from app.association.organisation import domain, models, queries
-from app.association.organisation.domain import Series, fields_in, settings
-from app.association.organisation.domain.numbers import Numbered, NumberSeries, check_next
-from app.association.organisation.domain.seats import SeatFacts, check_seat, organisation_number
+from app.association.organisation.domain import Series, parse_pattern_fields, settings
+from app.association.organisation.domain.numbers import Numbered, NumberSeries, check_next_number
+from app.association.organisation.domain.seats import (
+    SeatFacts,
+    check_seat,
+    normalize_organisation_number,
+)
 from app.association.register.domain import check_case_pattern
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Actor, Role
@@ -22,25 +26,25 @@ from app.kernel.core.hooks import Hook
 from app.kernel.database import audit_log, counters, db, editing
 from app.kernel.database.db import Base
 
-_note = audit_log.Recorder("association")
+_record_audit = audit_log.Recorder("association")
 
 
-def _free(
+def _require_unique_name(
     session: Session,
-    kind: type[models.MemberOrganisation | models.Body | models.NoticeBoard],
+    model: type[models.MemberOrganisation | models.Body | models.NoticeBoard],
     name: str,
     code: str,
     row_id: int | None = None,
 ) -> None:
     """Reject a new name that another row of the model has, ignoring case."""
-    names = dict(session.execute(select(kind.id, kind.name)).all())
+    names = dict(session.execute(select(model.id, model.name)).all())
     if names.pop(row_id or 0, None) != name:
-        for other in names.values():
-            if other.casefold() == name.casefold():
-                raise DomainError(code, field="name", name=other)
+        for other_name in names.values():
+            if other_name.casefold() == name.casefold():
+                raise DomainError(code, field="name", name=other_name)
 
 
-def _change(row: Base, values: Mapping[str, object]) -> dict[str, str]:
+def _apply_changes(row: Base, values: Mapping[str, object]) -> dict[str, str]:
     """Set attributes on a row and return the old values as strings for the audit log."""
     before = {name: str(getattr(row, name)) for name in values}
     for name, value in values.items():
@@ -61,17 +65,20 @@ def add_member(
     Raises:
         DomainError: when it is there already.
     """
-    _free(session, models.MemberOrganisation, name, "association.member_exists")
+    _require_unique_name(session, models.MemberOrganisation, name, "association.member_exists")
     _check_outside_region(party_type, outside_region=outside_region)
-    position = queries.last_position(session) + 1
+    position = queries.get_last_member_position(session) + 1
     member = models.MemberOrganisation(
         name=name, party_type=party_type, position=position, outside_region=outside_region
     )
     session.add(member)
-    _note(session, actor, member, "add_member", f"lade till medlemmen {name}")
+    _record_audit(session, actor, member, "add_member", f"lade till medlemmen {name}")
     # A board of the same name may or may not be the member's: then the office is asked.
-    taken = {board.name.casefold() for board in queries.notice_boards(session)}
-    if party_type in domain.PARTIES_WITH_BOARD and _board_name(member).casefold() not in taken:
+    board_names = {board.name.casefold() for board in queries.list_notice_boards(session)}
+    if (
+        party_type in domain.PARTIES_WITH_BOARD
+        and _build_board_name(member).casefold() not in board_names
+    ):
         set_member_board(session, actor=actor, member_id=member.id)
     return member
 
@@ -93,36 +100,45 @@ def edit_member(
     outside_region: bool = False,
 ) -> None:
     """Update a member organisation; one with a last day remains in the history."""
-    member = queries.one(session, models.MemberOrganisation, member_id)
-    _free(session, models.MemberOrganisation, name, "association.member_exists", member_id)
+    member = queries.get_row(session, models.MemberOrganisation, member_id)
+    _require_unique_name(
+        session, models.MemberOrganisation, name, "association.member_exists", member_id
+    )
     if joined_on and left_on and left_on < joined_on:
         raise DomainError("association.left_before_joining", field="left_on")
     _check_outside_region(party_type, outside_region=outside_region)
     kind = {"party_type": party_type, "outside_region": outside_region}
-    before = _change(member, {"name": name, **kind, "joined_on": joined_on, "left_on": left_on})
-    _note(session, actor, member, "edit_member", f"ändrade medlemmen {name}", before=before)
+    before = _apply_changes(
+        member, {"name": name, **kind, "joined_on": joined_on, "left_on": left_on}
+    )
+    _record_audit(session, actor, member, "edit_member", f"ändrade medlemmen {name}", before=before)
 
 
 def order_members(session: Session, *, actor: Actor, order: Sequence[int]) -> None:
     """Put the member organisations in this order of ids; those left out come after."""
     rank = {member_id: place for place, member_id in enumerate(order)}
-    rows = sorted(queries.members(session), key=lambda m: (rank.get(m.id, len(rank)), m.position))
+    rows = sorted(
+        queries.list_members(session),
+        key=lambda member: (rank.get(member.id, len(rank)), member.position),
+    )
     for position, row in enumerate(rows, start=1):
         row.position = position
     association = queries.get_association(session)
-    _note(session, actor, association, "order_members", "ändrade medlemmarnas ordning")
+    _record_audit(session, actor, association, "order_members", "ändrade medlemmarnas ordning")
 
 
 def add_body(
     session: Session, *, actor: Actor | None, name: str, kind: domain.BodyKind
 ) -> models.Body:
     """Add a body; raises DomainError for a name that is taken or a second board."""
-    _free(session, models.Body, name, "association.body_exists")
-    if kind is domain.BodyKind.BOARD and any(b.kind is kind for b in queries.bodies(session)):
+    _require_unique_name(session, models.Body, name, "association.body_exists")
+    if kind is domain.BodyKind.BOARD and any(
+        other.kind is kind for other in queries.list_bodies(session)
+    ):
         raise DomainError("association.one_board", field="kind")
     body = models.Body(name=name, kind=kind)
     session.add(body)
-    _note(session, actor, body, "add_body", f"lade till {name}")
+    _record_audit(session, actor, body, "add_body", f"lade till {name}")
     return body
 
 
@@ -140,14 +156,14 @@ def edit_body(
     Raises:
         DomainError: a name that is taken; a board that would end, or become or cease to be one.
     """
-    body = queries.body(session, body_id)
-    _free(session, models.Body, name, "association.body_exists", body_id)
+    body = queries.get_body(session, body_id)
+    _require_unique_name(session, models.Body, name, "association.body_exists", body_id)
     if body.kind is domain.BodyKind.BOARD and (kind is not body.kind or ended_on is not None):
         raise DomainError("association.board_kept")
     if body.kind is not domain.BodyKind.BOARD and kind is domain.BodyKind.BOARD:
         raise DomainError("association.one_board", field="kind")
-    before = _change(body, {"name": name, "kind": kind, "ended_on": ended_on})
-    _note(session, actor, body, "edit_body", f"ändrade {name}", before=before)
+    before = _apply_changes(body, {"name": name, "kind": kind, "ended_on": ended_on})
+    _record_audit(session, actor, body, "edit_body", f"ändrade {name}", before=before)
 
 
 def add_notice_board(
@@ -161,7 +177,7 @@ def add_notice_board(
     registrar_email: str = "",
 ) -> None:
     """Add a board on which the association announces: a member's, or its own (rule F7)."""
-    _free(session, models.NoticeBoard, name, "association.notice_board_exists")
+    _require_unique_name(session, models.NoticeBoard, name, "association.notice_board_exists")
     if member_organisation_id is not None:
         _check_board_member(session, member_organisation_id, digital=digital)
     board = models.NoticeBoard(
@@ -172,7 +188,7 @@ def add_notice_board(
         registrar_email=registrar_email,
     )
     session.add(board)
-    _note(session, actor, board, "add_notice_board", f"lade till anslagstavlan {name}")
+    _record_audit(session, actor, board, "add_notice_board", f"lade till anslagstavlan {name}")
 
 
 board_used: Hook[[Session, int], bool] = Hook()
@@ -192,8 +208,10 @@ def edit_notice_board(
     registrar_email: str,
 ) -> None:
     """Change a notice board; with a last day nothing more is posted on it (rule F7)."""
-    board = queries.one(session, models.NoticeBoard, board_id)
-    _free(session, models.NoticeBoard, name, "association.notice_board_exists", board_id)
+    board = queries.get_row(session, models.NoticeBoard, board_id)
+    _require_unique_name(
+        session, models.NoticeBoard, name, "association.notice_board_exists", board_id
+    )
     if digital != board.digital and any(board_used(session, board_id)):  # its notices would move
         raise DomainError("association.notice_board_used", field="digital")
     changes_member = board.member_organisation_id not in {None, member_organisation_id}
@@ -205,8 +223,8 @@ def edit_notice_board(
         )
     values = {"name": name, "place": place, "digital": digital, "ended_on": ended_on}
     owner = {"member_organisation_id": member_organisation_id, "registrar_email": registrar_email}
-    before = _change(board, values | owner)
-    _note(
+    before = _apply_changes(board, values | owner)
+    _record_audit(
         session, actor, board, "edit_notice_board", f"ändrade anslagstavlan {name}", before=before
     )
 
@@ -221,7 +239,7 @@ def _check_board_member(
 ) -> None:
     """Reject a notice board that cannot be this member's; it may have one open-ended board."""
     member, field = (
-        queries.one(session, models.MemberOrganisation, member_id),
+        queries.get_row(session, models.MemberOrganisation, member_id),
         "member_organisation_id",
     )
     if digital:
@@ -230,15 +248,15 @@ def _check_board_member(
         return
     if member.party_type not in domain.PARTIES_WITH_BOARD:
         raise DomainError("association.board_member_kind", field=field)
-    for other in queries.notice_boards(session, date.max):
+    for other in queries.list_notice_boards(session, date.max):
         if other.member_organisation_id == member_id and other.id != board_id:
             raise DomainError(
                 "association.board_member_taken", field=field, member=member.name, board=other.name
             )
 
 
-def _board_name(member: models.MemberOrganisation) -> str:
-    return f"{domain.whose(member.name)} anslagstavla"
+def _build_board_name(member: models.MemberOrganisation) -> str:
+    return f"{domain.format_genitive(member.name)} anslagstavla"
 
 
 def set_member_board(
@@ -250,19 +268,19 @@ def set_member_board(
     registrar_email: str = "",
 ) -> None:
     """Give a kommun or region its notice board: one that exists already, or else a new one."""
-    member = queries.one(session, models.MemberOrganisation, member_id)
+    member = queries.get_row(session, models.MemberOrganisation, member_id)
     if board_id is None:
         add_notice_board(
             session,
             actor=actor,
-            name=_board_name(member),
-            place=f"{domain.whose(member.name)} webbplats",
+            name=_build_board_name(member),
+            place=f"{domain.format_genitive(member.name)} webbplats",
             digital=False,
             member_organisation_id=member_id,
             registrar_email=registrar_email,
         )
         return
-    board = queries.one(session, models.NoticeBoard, board_id)
+    board = queries.get_row(session, models.NoticeBoard, board_id)
     edit_notice_board(
         session,
         actor=actor,
@@ -301,11 +319,11 @@ def add_seat(session: Session, *, actor: Actor | None, values: SeatValues) -> mo
         DomainError: ends before it starts, a role that the body does not have, no member for a
             seat in the board, the person sits there already, or the chair is taken.
     """
-    name = _check(session, values, seat_id=None)
+    name = _validate_seat(session, values, seat_id=None)
     seat = models.Seat(**asdict(values))
     session.add(seat)
-    sentence = f"gjorde {name} till {_words(session, values)} från {values.valid_from}"
-    _note(session, actor, seat, "add_seat", sentence)
+    sentence = f"gjorde {name} till {_describe_seat(session, values)} från {values.valid_from}"
+    _record_audit(session, actor, seat, "add_seat", sentence)
     return seat
 
 
@@ -325,43 +343,45 @@ def edit_seat(session: Session, *, actor: Actor, seat_id: int, values: SeatValue
     Raises:
         DomainError: as for ``add_seat``, and when nobody would be left at the office.
     """
-    seat = queries.one(session, models.Seat, seat_id)
-    name = _check(session, values, seat_id=seat_id)
+    seat = queries.get_row(session, models.Seat, seat_id)
+    name = _validate_seat(session, values, seat_id=seat_id)
     of_office = seat.role in OFFICE_ROLES
-    before = _change(seat, asdict(values))
+    before = _apply_changes(seat, asdict(values))
     session.flush()
     if of_office:
-        _keep_office(session, field="valid_to")
-    sentence = f"ändrade uppdraget för {name} som {_words(session, values)}"
-    _note(session, actor, seat, "edit_seat", sentence, before=before)
+        _require_office_staff(session, field="valid_to")
+    sentence = f"ändrade uppdraget för {name} som {_describe_seat(session, values)}"
+    _record_audit(session, actor, seat, "edit_seat", sentence, before=before)
 
 
 def move_seat_start(session: Session, *, actor: Actor, seat_id: int, day: date) -> None:
-    values = db.from_row(SeatValues, queries.one(session, models.Seat, seat_id), valid_from=day)
+    values = db.from_row(SeatValues, queries.get_row(session, models.Seat, seat_id), valid_from=day)
     edit_seat(session, actor=actor, seat_id=seat_id, values=values)
 
 
-def _keep_office(session: Session, field: str | None = None) -> None:
+def _require_office_staff(session: Session, field: str | None = None) -> None:
     """Reject a change that would leave nobody in the office."""
-    if not queries.office_at(session, clock.today()):
+    if not queries.list_office_seats(session, clock.today()):
         raise DomainError("association.nobody_left", field=field)
 
 
-def _is_used(session: Session, seat: models.Seat) -> bool:
-    acted = seat.body_id is None and queries.acted_in(session, seat)
+def _is_seat_used(session: Session, seat: models.Seat) -> bool:
+    acted = seat.body_id is None and queries.has_acted_during_seat(session, seat)
     return acted or any(seat_used(session, seat))
 
 
-def used_seats(session: Session, seat_ids: Sequence[int]) -> list[str]:
+def list_used_seat_holders(session: Session, seat_ids: Sequence[int]) -> list[str]:
     """List the names of the holders of those seats that have already been used.
 
     Actions by somebody who has another office seat are attributed to that seat.
     """
-    office = queries.office_at(session, clock.today())
-    anyway = {one.person_id for one in office if one.id not in seat_ids}
-    seats = (seat for one in seat_ids if (seat := session.get(models.Seat, one)))
-    needed = (seat for seat in seats if seat.body_id or seat.person_id not in anyway)
-    return [seat.person.name for seat in needed if _is_used(session, seat)]
+    office = queries.list_office_seats(session, clock.today())
+    other_office_ids = {
+        office_seat.person_id for office_seat in office if office_seat.id not in seat_ids
+    }
+    seats = (seat for seat_id in seat_ids if (seat := session.get(models.Seat, seat_id)))
+    needed = (seat for seat in seats if seat.body_id or seat.person_id not in other_office_ids)
+    return [seat.person.name for seat in needed if _is_seat_used(session, seat)]
 
 
 def remove_seat(session: Session, *, actor: Actor, seat_id: int) -> None:
@@ -370,43 +390,43 @@ def remove_seat(session: Session, *, actor: Actor, seat_id: int) -> None:
     Raises:
         DomainError: ``association.seat_used``, or nobody would be left at the office.
     """
-    seat = queries.one(session, models.Seat, seat_id)
+    seat = queries.get_row(session, models.Seat, seat_id)
     name = seat.person.name
-    if _is_used(session, seat):
+    if _is_seat_used(session, seat):
         raise DomainError("association.seat_used", name=name)
     sentence = f"tog bort uppdraget för {name}, som hade lagts till av misstag"
     before = {field: str(getattr(seat, field)) for field in SeatValues.__dataclass_fields__}
-    _note(session, actor, seat, "remove_seat", sentence, before=before, gone=True)
+    _record_audit(session, actor, seat, "remove_seat", sentence, before=before, gone=True)
     session.delete(seat)
     session.flush()
     if seat.role in OFFICE_ROLES:
-        _keep_office(session)
+        _require_office_staff(session)
 
 
-def _words(session: Session, values: SeatValues) -> str:
+def _describe_seat(session: Session, values: SeatValues) -> str:
     role = domain.ROLE_WORDS[values.role]
-    return f"{role} i {queries.body(session, values.body_id).name}" if values.body_id else role
+    return f"{role} i {queries.get_body(session, values.body_id).name}" if values.body_id else role
 
 
-def _check(session: Session, values: SeatValues, *, seat_id: int | None) -> str:
+def _validate_seat(session: Session, values: SeatValues, *, seat_id: int | None) -> str:
     """Validate a seat's values and return the holder's name."""
     person = accounts.person(session, values.person_id)
     if values.body_id is None:
-        others = queries.seats_outside_bodies(session)
+        others = queries.list_seats_outside_bodies(session)
         others = [row for row in others if row.role is values.role]
-        _role_exists(values.role, domain.ROLES_OUTSIDE, "förbundet")
+        _require_allowed_role(values.role, domain.ROLES_OUTSIDE, "förbundet")
     else:
-        body = queries.body(session, values.body_id)
-        others = queries.seats_in(session, body_id=body.id)
-        _role_exists(values.role, domain.ROLES_IN[body.kind], body.name)
+        body = queries.get_body(session, values.body_id)
+        others = queries.list_body_seats(session, body_id=body.id)
+        _require_allowed_role(values.role, domain.ROLES_IN[body.kind], body.name)
         if body.kind is domain.BodyKind.BOARD and values.member_organisation_id is None:
             raise DomainError("association.seat_needs_member", field="member_organisation_id")
-    new = db.from_row(SeatFacts, values, name=person.name, member_organisation=None)
-    check_seat(new, [row for row in others if row.id != seat_id])
+    new_seat = db.from_row(SeatFacts, values, name=person.name, member_organisation=None)
+    check_seat(new_seat, [row for row in others if row.id != seat_id])
     return person.name
 
 
-def _role_exists(role: Role, allowed: tuple[Role, ...], body: str) -> None:
+def _require_allowed_role(role: Role, allowed: tuple[Role, ...], body: str) -> None:
     if role not in allowed:
         raise DomainError("association.role_not_here", field="role", body=body)
 
@@ -417,9 +437,9 @@ numbers_given: Hook[[Session], Sequence[Series]] = Hook()
 """Answers with the (body id, year) in which §§ have got numbers; those are never changed."""
 
 
-def given(session: Session) -> list[Series]:
+def list_numbered_series(session: Session) -> list[Series]:
     """Return every body and year in which §§ have got numbers."""
-    return sorted({one for answer in numbers_given(session) for one in answer})
+    return sorted({series for answer in numbers_given(session) for series in answer})
 
 
 def add_paragraph_pattern(
@@ -437,14 +457,19 @@ def add_paragraph_pattern(
         raise DomainError(
             "association.year_out_of_range", field="from_year", low=FIRST_YEAR, high=LAST_YEAR
         )
-    body, stored = queries.body(session, body_id), queries.charter(session).paragraph_patterns
-    if any((one.body_id, one.from_year) == (body_id, from_year) for one in stored):
+    body, stored = (
+        queries.get_body(session, body_id),
+        queries.get_charter(session).paragraph_patterns,
+    )
+    if any((existing.body_id, existing.from_year) == (body_id, from_year) for existing in stored):
         raise DomainError(
             "association.pattern_exists", field="from_year", body=body.name, year=from_year
         )
-    new = domain.BodyPattern(body_id, from_year, pattern)
-    if found := domain.renumbered(stored, [*stored, new], given(session)):
-        year = found[-1][1]
+    new_pattern = domain.BodyPattern(body_id, from_year, pattern)
+    if affected_series := domain.list_reformatted_series(
+        stored, [*stored, new_pattern], list_numbered_series(session)
+    ):
+        year = affected_series[-1][1]
         raise DomainError(
             "association.numbers_given",
             field="from_year",
@@ -452,11 +477,11 @@ def add_paragraph_pattern(
             year=year,
             first=year + 1,
         )
-    made = models.ParagraphPattern(body_id=body_id, from_year=from_year, pattern=pattern)
-    session.add(made)
-    sentence = f"lade till {_numbering_words(made)} för {body.name}"
-    _note(session, actor, made, "add_pattern", sentence, body_id=body_id, pattern=pattern)
-    return made
+    row = models.ParagraphPattern(body_id=body_id, from_year=from_year, pattern=pattern)
+    session.add(row)
+    sentence = f"lade till {_describe_pattern(row)} för {body.name}"
+    _record_audit(session, actor, row, "add_pattern", sentence, body_id=body_id, pattern=pattern)
+    return row
 
 
 def remove_paragraph_pattern(session: Session, *, actor: Actor, pattern_id: int) -> None:
@@ -465,55 +490,62 @@ def remove_paragraph_pattern(session: Session, *, actor: Actor, pattern_id: int)
     Raises:
         DomainError: ``association.pattern_in_use``.
     """
-    found = queries.one(session, models.ParagraphPattern, pattern_id)
-    body, stored = queries.body(session, found.body_id), queries.charter(session).paragraph_patterns
-    left = [one for one in stored if one.id != found.id]
-    if used := domain.renumbered(stored, left, given(session)):
-        raise DomainError("association.pattern_in_use", body=body.name, year=used[0][1])
-    sentence = f"tog bort {_numbering_words(found)} för {body.name}"
-    facts = {"body_id": body.id, "pattern": found.pattern}
-    _note(session, actor, found, "remove_pattern", sentence, **facts)
-    session.delete(found)
+    row = queries.get_row(session, models.ParagraphPattern, pattern_id)
+    body, stored = (
+        queries.get_body(session, row.body_id),
+        queries.get_charter(session).paragraph_patterns,
+    )
+    remaining = [pattern for pattern in stored if pattern.id != row.id]
+    if affected_series := domain.list_reformatted_series(
+        stored, remaining, list_numbered_series(session)
+    ):
+        raise DomainError("association.pattern_in_use", body=body.name, year=affected_series[0][1])
+    sentence = f"tog bort {_describe_pattern(row)} för {body.name}"
+    facts = {"body_id": body.id, "pattern": row.pattern}
+    _record_audit(session, actor, row, "remove_pattern", sentence, **facts)
+    session.delete(row)
 
 
-def keep_own_pattern(session: Session, charter: domain.Charter) -> None:
+def check_default_pattern_change(session: Session, charter: domain.Charter) -> None:
     """Reject a change of the default § pattern once it has been used (NUM).
 
     Raises:
         DomainError: ``association.own_pattern_in_use`` on ``paragraph_pattern``.
     """
-    now = queries.charter(session)
-    readable = fields_in(now.paragraph_pattern) is not None
-    if charter.paragraph_pattern == now.paragraph_pattern or not readable:
+    current = queries.get_charter(session)
+    readable = parse_pattern_fields(current.paragraph_pattern) is not None
+    if charter.paragraph_pattern == current.paragraph_pattern or not readable:
         return
-    used = [
-        one for one in given(session) if domain.pattern_for(now.paragraph_patterns, *one) is None
+    used_series = [
+        series
+        for series in list_numbered_series(session)
+        if domain.find_body_pattern(current.paragraph_patterns, *series) is None
     ]
-    if used:
+    if used_series:
         raise DomainError(
             "association.own_pattern_in_use",
             field="paragraph_pattern",
-            body=queries.body(session, used[-1][0]).name,
-            year=used[-1][1],
+            body=queries.get_body(session, used_series[-1][0]).name,
+            year=used_series[-1][1],
         )
 
 
-def _numbering_words(row: models.ParagraphPattern) -> str:
-    return f"mönstret {domain.filled(row.pattern, '1', row.from_year)} från {row.from_year}"
+def _describe_pattern(row: models.ParagraphPattern) -> str:
+    return f"mönstret {domain.fill_pattern(row.pattern, '1', row.from_year)} från {row.from_year}"
 
 
 number_series: Hook[[Session, int], Sequence[NumberSeries]] = Hook()
 """Answers with the series that a package takes numbers from in a year."""
 
 
-def series_of_year(session: Session, year: int) -> list[NumberSeries]:
+def list_number_series(session: Session, year: int) -> list[NumberSeries]:
     """Return every series of a year: §§ with the board's first, cases, then other decisions."""
-    found = [series for answer in number_series(session, year) for series in answer]
-    return sorted(found, key=lambda series: list(Numbered).index(series.numbered))
+    all_series = [series for answer in number_series(session, year) for series in answer]
+    return sorted(all_series, key=lambda series: list(Numbered).index(series.numbered))
 
 
 def set_next_numbers(
-    session: Session, *, actor: Actor, wanted: Sequence[tuple[NumberSeries, int]]
+    session: Session, *, actor: Actor, next_numbers: Sequence[tuple[NumberSeries, int]]
 ) -> None:
     """Set the next number of each series; it may be lowered if unused (rule NUM).
 
@@ -521,15 +553,15 @@ def set_next_numbers(
         DomainError: on the series' key, ``association.number_used`` or ``number_out_of_range``.
     """
     association = queries.get_association(session)
-    for series, number in wanted:
+    for series, number in next_numbers:
         counter = counters.lock(session, series.counter)
-        check_next(series, number, used=counter.used)
+        check_next_number(series, number, used=counter.used)
         before, counter.said = counter.last + 1, number - 1
         if number != before:
             change = f"från {series.written(before)} till {series.written(number)}"
             sentence = f"ändrade {series.asked[0].lower()}{series.asked[1:]} {change}"
             facts = {"series": series.counter, "before": before, "after": number}
-            _note(session, actor, association, "next_number", sentence, **facts)
+            _record_audit(session, actor, association, "next_number", sentence, **facts)
 
 
 @dataclass(frozen=True, slots=True)
@@ -580,11 +612,11 @@ def set_up(
     """
     if queries.find_association(session) is not None:
         raise DomainError("association.exists")
-    association = models.Association(**asdict(_checked(facts)), shows_first_steps=True)
+    association = models.Association(**asdict(_normalize_facts(facts)), shows_first_steps=True)
     session.add(association)
     user = create_first_login(session, facts=director, password=password)
     actor = Actor(user.id, user.person_id, director.name)
-    _note(session, actor, association, "set_up", f"skapade {facts.name}")
+    _record_audit(session, actor, association, "set_up", f"skapade {facts.name}")
     # Stored rather than the default, so that an upgrade opens no association's papers to links.
     session.merge(models.Setting(name="papers_by_link", value=True, changed_at=clock.now()))
     if appeal_court:
@@ -603,14 +635,20 @@ def set_up(
     )
     values = SeatValues(user.person_id, Role.DIRECTOR, valid_from=clock.today())
     add_seat(session, actor=actor, values=values)
-    said, series = next_numbers or {}, series_of_year(session, clock.today().year)
-    wanted = [(one, said[one.numbered]) for one in series if one.numbered in said]
-    set_next_numbers(session, actor=actor, wanted=wanted)
+    numbers_by_kind, series = next_numbers or {}, list_number_series(session, clock.today().year)
+    series_numbers = [
+        (entry, numbers_by_kind[entry.numbered])
+        for entry in series
+        if entry.numbered in numbers_by_kind
+    ]
+    set_next_numbers(session, actor=actor, next_numbers=series_numbers)
     return association
 
 
-def _checked(facts: AssociationFacts) -> AssociationFacts:
-    return replace(facts, organisation_number=organisation_number(facts.organisation_number))
+def _normalize_facts(facts: AssociationFacts) -> AssociationFacts:
+    return replace(
+        facts, organisation_number=normalize_organisation_number(facts.organisation_number)
+    )
 
 
 def edit_association(
@@ -622,11 +660,13 @@ def edit_association(
         EditConflict: when somebody else saved first; carries both texts.
         DomainError: the organisation number's check digit is wrong.
     """
-    facts = _checked(facts)
+    facts = _normalize_facts(facts)
     association = queries.get_association(session)
-    earlier = editing.save(session, association, asdict(facts), version=version, labels=_LABELS)
-    if earlier is not None:
-        _note(session, actor, association, "edit", "ändrade förbundets uppgifter", **earlier)
+    changes = editing.save(session, association, asdict(facts), version=version, labels=_LABELS)
+    if changes is not None:
+        _record_audit(
+            session, actor, association, "edit", "ändrade förbundets uppgifter", **changes
+        )
 
 
 def change_settings(session: Session, *, actor: Actor | None, charter: domain.Charter) -> None:
@@ -636,23 +676,23 @@ def change_settings(session: Session, *, actor: Actor | None, charter: domain.Ch
         DomainError: a setting that nothing could work with; names its field.
     """
     settings.check_charter(charter)
-    keep_own_pattern(session, charter)
+    check_default_pattern_change(session, charter)
     check_case_pattern(charter.case_pattern)
-    told = list(settings.changes(queries.charter(session), charter))
-    if not told:
+    changes = list(settings.describe_changes(queries.get_charter(session), charter))
+    if not changes:
         return
-    wanted = domain.differing(charter)
-    for row in queries.stored_settings(session):
-        if row.name not in wanted:
+    overrides = domain.diff_from_defaults(charter)
+    for row in queries.list_stored_settings(session):
+        if row.name not in overrides:
             session.delete(row)
-    for name, value in wanted.items():
+    for name, value in overrides.items():
         session.merge(models.Setting(name=name, value=value, changed_at=clock.now()))
     association = queries.get_association(session)
-    for sentence, replaced in told:
-        _note(session, actor, association, "settings", sentence, replaced=replaced)
+    for sentence, replaced in changes:
+        _record_audit(session, actor, association, "settings", sentence, replaced=replaced)
 
 
-def name_of(session: Session) -> str:
+def get_association_name(session: Session) -> str:
     """Return what the association is called, empty before it is set up."""
-    found = queries.page_head(session)
-    return found.name if found else ""
+    head = queries.find_page_head(session)
+    return head.name if head else ""

@@ -14,7 +14,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.features import Feature, is_shown
 from app.kernel.database import audit_log
 
-_record = audit_log.Recorder("association")
+_record_audit = audit_log.Recorder("association")
 
 
 def choose_features(
@@ -27,11 +27,11 @@ def choose_features(
     """
     check_features(features)
     association = queries.get_association(session)
-    before, hidden = queries.hidden_features(session), set(Feature) - set(features)
+    before, hidden = queries.get_hidden_features(session), set(Feature) - set(features)
     association.hidden_features = sorted(feature.value for feature in hidden)
     for verb, changed in (("slog på", before - hidden), ("stängde av", hidden - before)):
         for label in list_labels(changed):
-            _record(session, actor, association, "features", f"{verb} delen {label}")
+            _record_audit(session, actor, association, "features", f"{verb} delen {label}")
     if group_name and Feature.APPLICATIONS in features:
         add_body(session, actor=actor, name=group_name, kind=BodyKind.PREPARATORY)
 
@@ -41,7 +41,7 @@ def unless_hidden(work: Callable[[Session], None]) -> Callable[[Session], None]:
     """Wrap a periodic task so that it pauses while its feature is turned off."""
 
     def run(session: Session) -> None:
-        if is_shown(work, queries.hidden_features(session)):
+        if is_shown(work, queries.get_hidden_features(session)):
             work(session)
 
     return run
@@ -52,4 +52,4 @@ def dismiss_first_steps(session: Session, *, actor: Actor) -> None:
     association = queries.get_association(session)
     if association.shows_first_steps:
         association.shows_first_steps = False
-        _record(session, actor, association, "first_steps", "dolde listan Så kommer ni igång")
+        _record_audit(session, actor, association, "first_steps", "dolde listan Så kommer ni igång")

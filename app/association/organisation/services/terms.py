@@ -18,7 +18,9 @@ from app.kernel.database import db
 
 
 def _end_seat(session: Session, actor: Actor, seat_id: int, last_day: date) -> None:
-    values = db.from_row(SeatValues, queries.one(session, models.Seat, seat_id), valid_to=last_day)
+    values = db.from_row(
+        SeatValues, queries.get_row(session, models.Seat, seat_id), valid_to=last_day
+    )
     edit_seat(session, actor=actor, seat_id=seat_id, values=values)
 
 
@@ -26,9 +28,9 @@ def edit_seat_with_committees(
     session: Session, *, actor: Actor, seat_id: int, values: SeatValues
 ) -> None:
     """Change a board seat, and end its holder's committee seats on their last day in the board."""
-    person_id = queries.one(session, models.Seat, seat_id).person_id
+    person_id = queries.get_row(session, models.Seat, seat_id).person_id
     edit_seat(session, actor=actor, seat_id=seat_id, values=values)
-    board_seats = queries.seats_in(session, body_id=queries.board(session).id)
+    board_seats = queries.list_body_seats(session, body_id=queries.get_board(session).id)
     for seat in queries.list_committee_seats(session, person_id, clock.today()):
         if last_day := terms.find_earlier_board_end(seat, board_seats):
             _end_seat(session, actor, seat.id, last_day)
@@ -49,9 +51,9 @@ class Place:
 def list_places(session: Session) -> list[Place]:
     """Return the board's places, vacant ones too, in the order of the members."""
     today = clock.today()
-    seats = queries.seats_in(session, body_id=queries.board(session).id)
+    seats = queries.list_body_seats(session, body_id=queries.get_board(session).id)
     outgoing = terms.select_outgoing(seats, today)
-    first_day = terms.suggest_first_day(outgoing, queries.charter(session), today)
+    first_day = terms.suggest_first_day(outgoing, queries.get_charter(session), today)
     # Somebody who only serves out the old term is no successor.
     coming = [
         seat
@@ -63,7 +65,7 @@ def list_places(session: Session) -> list[Place]:
         seat = db.or_404(holder or successor)
         member = seat.member_organisation_id, seat.member_organisation or ""
         places.append(Place(f"seat{seat.id}", *member, seat.role, holder, successor))
-    members = {member.id: member.name for member in queries.members(session, today)}
+    members = {member.id: member.name for member in queries.list_members(session, today)}
     for member_id, role in terms.list_vacancies(members, [*outgoing, *coming]):
         places.append(Place(f"{role}{member_id}", member_id, members[member_id], role))
     order: dict[int | None, int] = {member_id: n for n, member_id in enumerate(members)}
@@ -107,7 +109,7 @@ def start_term(
     Raises:
         DomainError: on ``first_day``, ``last_day``, or a field of a place, "<key>-person".
     """
-    board_id, eve = queries.board(session).id, first_day - timedelta(days=1)
+    board_id, eve = queries.get_board(session).id, first_day - timedelta(days=1)
     outgoing = [place.holder for place in list_places(session) if place.holder]
     if last_day < first_day:
         code = "association.seat_ends_before_start"
@@ -122,7 +124,7 @@ def start_term(
     for appointment in appointments:
         term = first_day, last_day
         unsaved.append(_appoint(session, actor, appointment, board_id, term, unsaved=unsaved))
-    change = _compare(session, outgoing, board_id, first_day)
+    change = _build_term_change(session, outgoing, board_id, first_day)
     for seat in change.other_seats:
         if seat.id in ending_seat_ids:
             _end_seat(session, actor, seat.id, eve)
@@ -171,26 +173,26 @@ def _refuse_duplicate(values: SeatValues, unsaved: Sequence[models.Seat]) -> Non
             raise DomainError("association.term_role_twice", field="role", name=name, role=role)
 
 
-def _compare(
+def _build_term_change(
     session: Session, outgoing: Sequence[SeatRow], board_id: int, first_day: date
 ) -> TermChange:
-    seats = queries.seats_in(session, body_id=board_id)
+    seats = queries.list_body_seats(session, body_id=board_id)
     incoming = [seat for seat in seats if (seat.valid_to or date.max) >= first_day]
-    before = {seat.person_id for seat in outgoing}
-    leaving_ids = before - {seat.person_id for seat in incoming}
-    bodies = queries.bodies(session, first_day)
+    outgoing_ids = {seat.person_id for seat in outgoing}
+    leaving_ids = outgoing_ids - {seat.person_id for seat in incoming}
+    bodies = queries.list_bodies(session, first_day)
     committee_ids = {body.id for body in bodies if body.kind in COMMITTEES}
     # A presidium or committee is re-elected, so continuing board members may leave it too.
     other_seats = [
         seat
-        for seat in queries.all_seats_at(session, first_day)
+        for seat in queries.list_all_seats_on(session, first_day)
         if seat.valid_from < first_day
-        and seat.person_id in (before if seat.body_id in committee_ids else leaving_ids)
+        and seat.person_id in (outgoing_ids if seat.body_id in committee_ids else leaving_ids)
     ]
     return TermChange(
         leaving=[seat for seat in outgoing if seat.person_id in leaving_ids],
-        continuing=[seat for seat in incoming if seat.person_id in before],
-        joining=[seat for seat in incoming if seat.person_id not in before],
+        continuing=[seat for seat in incoming if seat.person_id in outgoing_ids],
+        joining=[seat for seat in incoming if seat.person_id not in outgoing_ids],
         other_seats=other_seats,
         suggested_ids={
             seat.id

@@ -126,30 +126,33 @@ def check_case_pattern(pattern: str) -> None:
         raise DomainError("registry.pattern_signs", field="case_pattern")
 
 
-def case_number(pattern: str, *, year: int, serial: int) -> str:
+def format_case_number(pattern: str, *, year: int, serial: int) -> str:
     """Write a case number by the association's pattern: "2017/0003" (rule O9)."""
-    short = f"{{year:{_SHORT_YEAR}}}" in pattern
-    return pattern.format(year=year % 100 if short else year, serial=serial)
+    has_short_year = f"{{year:{_SHORT_YEAR}}}" in pattern
+    return pattern.format(year=year % 100 if has_short_year else year, serial=serial)
 
 
-def read_case_number(pattern: str, number: str) -> tuple[int, int] | None:
+def parse_case_number(pattern: str, number: str) -> tuple[int, int] | None:
     """Parse a case number into (year, serial); None if it does not match the pattern."""
-    short = f"{{year:{_SHORT_YEAR}}}" in pattern
-    groups = {"year": rf"(?P<year>\d{{{2 if short else 4}}})", "serial": r"(?P<serial>\d+)"}
-    written = "".join(
+    has_short_year = f"{{year:{_SHORT_YEAR}}}" in pattern
+    groups = {
+        "year": rf"(?P<year>\d{{{2 if has_short_year else 4}}})",
+        "serial": r"(?P<serial>\d+)",
+    }
+    regex = "".join(
         re.escape(text) + groups.get(name or "", "")
         for text, name, _, _ in string.Formatter().parse(pattern)
     )
-    found = re.fullmatch(written, number)
-    return (int(found["year"]) + _CENTURY * short, int(found["serial"])) if found else None
+    match = re.fullmatch(regex, number)
+    return (int(match["year"]) + _CENTURY * has_short_year, int(match["serial"])) if match else None
 
 
-def series(year: int) -> str:
+def build_counter_name(year: int) -> str:
     """Return the name of the locked counter behind a year's case numbers."""
     return f"case:{year}"
 
 
-class OthersNumber(NamedTuple):
+class ForeignNumber(NamedTuple):
     """A number of another register, and the pattern that gives the following ones."""
 
     year: int
@@ -158,49 +161,57 @@ class OthersNumber(NamedTuple):
 
 
 _TWO_NUMBERS = re.compile(r"([^\W\d]*[ .:/-]?)(\d{1,6})( ?[/:. -] ?)(\d{1,6})([ /-]?[^\W\d]*)")
-_A_CLASS = re.compile(r"(?<=\d[-/:.]\d)(\d*)[-.]0\d\d$")  # of a diarieplan: 2025/1-042
+_CLASSIFICATION_SUFFIX = re.compile(
+    r"(?<=\d[-/:.]\d)(\d*)[-.]0\d\d$"
+)  # of a diarieplan: 2025/1-042
 _YEARS, _CENTURY = range(1990, 2100), 2000
 
 
 @lru_cache(maxsize=64)  # an import asks several times about each number
-def read_others_number(number: str, near: int) -> OthersNumber | None:
+def parse_foreign_number(number: str, near_year: int) -> ForeignNumber | None:
     """Parse another register's case number, such as "2025-07", "SF 2025:7" or "7/25".
 
     Returns None if it is not a year and a serial. Where both parts could be the year, it is the one
     nearest to ``near_year``, the year of the case's papers.
     """
-    found = _TWO_NUMBERS.fullmatch(_A_CLASS.sub(r"\1", number))
-    if found is None:
+    match = _TWO_NUMBERS.fullmatch(_CLASSIFICATION_SUFFIX.sub(r"\1", number))
+    if match is None:
         return None
-    before, first, between, second, after = found.groups()
-    ways = []
+    before, first, between, second, after = match.groups()
+    candidates = []
     for year, serial, order in (
         (first, second, "{{year{2}}}{0}{{serial{1}}}"),
         (second, first, "{{serial{1}}}{0}{{year{2}}}"),
     ):
-        whole = int(year) + (_CENTURY if len(year) == len("25") else 0)
-        if whole in _YEARS:
+        full_year = int(year) + (_CENTURY if len(year) == len("25") else 0)
+        if full_year in _YEARS:
             digits = f":0{len(serial)}d" if serial.startswith("0") else ""
             short = f":{_SHORT_YEAR}" if len(year) == len("25") else ""
             pattern = before + order.format(between, digits, short) + after
-            ways.append((len(year) != len("2025"), OthersNumber(whole, int(serial), pattern)))
-    ways.sort(key=lambda way: (way[0], abs(way[1].year - near)))
-    return ways[0][1] if ways else None
+            candidates.append(
+                (len(year) != len("2025"), ForeignNumber(full_year, int(serial), pattern))
+            )
+    candidates.sort(key=lambda candidate: (candidate[0], abs(candidate[1].year - near_year)))
+    return candidates[0][1] if candidates else None
 
 
 _DNR = re.compile(r"^(?:dnr|diarienr|diarienummer|ärende(?:nr|nummer)?)\b[.:]?\s*", re.IGNORECASE)
 # With another sign only as files are named, "2017-0003": 2017-03 is a month.
-_ANYHOW = re.compile(r"(?P<year>\d{4})(?:\s*/\s*|[- ](?=\d{4}))(?P<serial>\d+)")
+_LOOSE_NUMBER = re.compile(r"(?P<year>\d{4})(?:\s*/\s*|[- ](?=\d{4}))(?P<serial>\d+)")
 
 
-def sought(pattern: str, text: str) -> str:
+def normalize_search_text(pattern: str, text: str) -> str:
     """Normalise a search text, rewriting a case number ("Dnr 2017/3") by the pattern."""
-    bare = _DNR.sub("", fold_for_search(text))
-    number = bare.rstrip(".,;")
-    found = read_case_number(pattern, number)
-    if found is None and (anyhow := _ANYHOW.fullmatch(number)):
-        found = int(anyhow["year"]), int(anyhow["serial"])
-    return case_number(pattern, year=found[0], serial=found[1]) if found else bare
+    query = _DNR.sub("", fold_for_search(text))
+    number = query.rstrip(".,;")
+    year_and_serial = parse_case_number(pattern, number)
+    if year_and_serial is None and (loose_match := _LOOSE_NUMBER.fullmatch(number)):
+        year_and_serial = int(loose_match["year"]), int(loose_match["serial"])
+    return (
+        format_case_number(pattern, year=year_and_serial[0], serial=year_and_serial[1])
+        if year_and_serial
+        else query
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -263,12 +274,12 @@ def check_record(facts: RecordFacts, *, today: date) -> None:
         raise DomainError("registry.content_missing", field="content")
 
 
-def should_be_registered_by(dated: date) -> date:
+def compute_registration_deadline(dated: date) -> date:
     """Return the last day to register a record without being late (rule O1, OSL 5:1)."""
     return next_working_day(dated)
 
 
-def days_late(direction: RecordDirection, *, dated: date, registered_on: date) -> int:
+def count_days_late(direction: RecordDirection, *, dated: date, registered_on: date) -> int:
     """Return how many working days too late a record was registered; 0 when in time (rule O1).
 
     What is made inside the association becomes a record when the matter is finished, so only
@@ -376,19 +387,19 @@ class RecusalHint:
 
 
 @dataclass(frozen=True, slots=True)
-class Beside:
+class MatterSidebar:
     """The panels and recusal hints shown beside a case on an agenda and in the minutes."""
 
     panels: tuple[CasePanel, ...] = ()
     hints: tuple[RecusalHint, ...] = ()
 
 
-def differences(before: Mapping[str, str], after: Mapping[str, str]) -> dict[str, list[str]]:
+def diff_fields(before: Mapping[str, str], after: Mapping[str, str]) -> dict[str, list[str]]:
     """Return {field: [before, after]} of what changed, for the log (rule O4)."""
     return {name: [before[name], after[name]] for name in before if before[name] != after[name]}
 
 
-def changes_wording(action: str, details: Mapping[str, Any]) -> bool:
+def is_rewording(action: str, details: Mapping[str, Any]) -> bool:
     """Check whether a log entry changed a case's heading or counterpart."""
     changes = details.get("changes", {}) if action == "registry.edit_case" else {}
     return "heading" in changes or "counterpart" in changes
@@ -398,15 +409,15 @@ LogRow = tuple[datetime, str, str, str, Mapping[str, Any]]
 _LOG_HEAD = ("Tid", "Vem", "Vad (kod)", "Händelse", "Uppgifter")
 
 
-def log_as_csv(rows: Iterable[LogRow]) -> bytes:
+def format_log_csv(rows: Iterable[LogRow]) -> bytes:
     """Return the log as CSV that Excel opens (rule O4)."""
-    return to_csv(_LOG_HEAD, map(_log_row, rows))
+    return to_csv(_LOG_HEAD, map(_format_log_row, rows))
 
 
-def _log_row(row: LogRow) -> tuple[str, ...]:
+def _format_log_row(row: LogRow) -> tuple[str, ...]:
     at, *texts, details = row
-    facts = json.dumps(details, ensure_ascii=False, sort_keys=True) if details else ""
-    return (f"{at:%Y-%m-%d %H:%M:%S}", *map(str, texts), facts)
+    details_json = json.dumps(details, ensure_ascii=False, sort_keys=True) if details else ""
+    return (f"{at:%Y-%m-%d %H:%M:%S}", *map(str, texts), details_json)
 
 
 READ_REGISTER = permission("registry.read", is_office, is_auditor)

@@ -37,8 +37,8 @@ class MatterRuling:
 
     def has_same_effect(self, other: "MatterRuling | None") -> bool:
         """Compare everything but the wording."""
-        mine = (self.verdict, self.terms, self.version)
-        return other is not None and mine == (other.verdict, other.terms, other.version)
+        effect = (self.verdict, self.terms, self.version)
+        return other is not None and effect == (other.verdict, other.terms, other.version)
 
     def to_json(self) -> dict[str, Any]:
         return {

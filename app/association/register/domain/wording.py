@@ -18,14 +18,14 @@ _STARTERS = re.compile(
 _SEVERAL = re.compile(r"[.!?]\s+\S|\n")
 
 
-def inside(sentence: str) -> str:
+def format_as_subclause(sentence: str) -> str:
     """Return a sentence as part of another one: no leading "att", no full stop, small first."""
     text = re.sub(r"^att\s+", "", " ".join(sentence.split()), flags=re.IGNORECASE).rstrip(".")
-    first = text.split(" ", 1)[0]
-    return text[:1].lower() + text[1:] if _STARTERS.fullmatch(first) else text
+    first_word = text.split(" ", 1)[0]
+    return text[:1].lower() + text[1:] if _STARTERS.fullmatch(first_word) else text
 
 
-def motivated(reasons: str) -> str:
+def format_reasons_clause(reasons: str) -> str:
     """Format free-text reasons as the ending of an att-sats (rule A5)."""
     return f"med följande motivering: {' '.join(reasons.split())}".rstrip(".")
 
@@ -38,7 +38,7 @@ def word_as_release_2(generated: Sequence[str], reasons: str = "") -> tuple[str,
 def _word_clause_as_release_2(clause: str, reasons: str) -> str:
     if clause.startswith(CONDITION_LEAD):
         return _CONDITION_LEAD_IN_RELEASE_2 + clause.removeprefix(CONDITION_LEAD)
-    ending = motivated(reasons)
+    ending = format_reasons_clause(reasons)
     if clause.endswith(ending) and not _SEVERAL.search(reasons.strip()):
-        return f"{clause.removesuffix(ending)}med motiveringen att {inside(reasons)}"
+        return f"{clause.removesuffix(ending)}med motiveringen att {format_as_subclause(reasons)}"
     return clause

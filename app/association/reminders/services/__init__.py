@@ -32,11 +32,15 @@ from datetime import date, datetime
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
-from app.association.accounts.queries import sender_name
+from app.association.accounts.queries import get_sender_name
 from app.association.accounts.services.entry_links import issue_link_by_address
-from app.association.organisation.queries import hidden_features
+from app.association.organisation.queries import get_hidden_features
 from app.association.reminders import queries
-from app.association.reminders.domain import USUAL_DAYS, is_time, next_day
+from app.association.reminders.domain import (
+    DEFAULT_DAY_OFFSETS,
+    compute_next_reminder_day,
+    is_reminder_due,
+)
 from app.association.reminders.models import Reminder, StoppedReminder
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -51,7 +55,7 @@ from app.kernel.mail.templating import Email, format_body, queue_rendered, rende
 
 
 @dataclass(frozen=True, slots=True)
-class ReminderLetter:
+class ReminderEmail:
     """An e-mail and its recipients; ``people`` are names with addresses."""
 
     people: Sequence[tuple[str, str]]
@@ -72,9 +76,9 @@ class Awaited:
     who: str
     since: date
     due_on: date
-    letter: Callable[[date], ReminderLetter]
+    letter: Callable[[date], ReminderEmail]
     place: str = ""  # where the office follows it, if it may
-    days: Sequence[int] = USUAL_DAYS
+    days: Sequence[int] = DEFAULT_DAY_OFFSETS
     filed: HasIdentity | None = None  # what the mail belongs to, when that is not the subject
     noted: Callable[[datetime], None] | None = None  # keeps the moment where one's own page has it
 
@@ -98,126 +102,162 @@ class AwaitedState:
     stopped: bool
 
 
-def standings(session: Session) -> list[AwaitedState]:
+def list_awaited_states(session: Session) -> list[AwaitedState]:
     """List every awaited item with its reminder state, earliest due date first."""
     today = clock.today()
-    last, stopped = queries.last_days(session), queries.stopped(session)
-    subscribers = filter_shown(awaited, hidden_features(session))
-    found = [one for list_awaited in subscribers for one in list_awaited(session, today)]
+    last, stopped = queries.map_last_reminder_days(session), queries.get_stopped_keys(session)
+    subscribers = filter_shown(awaited, get_hidden_features(session))
+    pending_items = [
+        pending for list_awaited in subscribers for pending in list_awaited(session, today)
+    ]
     return [
         AwaitedState(
-            one,
-            last.get(one.key),
-            None if one.key in stopped else _next_day(one, last.get(one.key), today),
-            one.key in stopped,
+            pending,
+            last.get(pending.key),
+            None
+            if pending.key in stopped
+            else _compute_next_day(pending, last.get(pending.key), today),
+            pending.key in stopped,
         )
-        for one in sorted(found, key=lambda one: (one.due_on, one.title, one.key))
+        for pending in sorted(
+            pending_items, key=lambda pending: (pending.due_on, pending.title, pending.key)
+        )
     ]
 
 
-def _next_day(one: Awaited, last: date | None, today: date) -> date | None:
-    return next_day(one.days, since=one.since, due_on=one.due_on, last=last, today=today)
+def _compute_next_day(pending: Awaited, last_sent_on: date | None, today: date) -> date | None:
+    return compute_next_reminder_day(
+        pending.days,
+        since=pending.since,
+        due_on=pending.due_on,
+        last_sent_on=last_sent_on,
+        today=today,
+    )
 
 
-def send_due(session: Session) -> None:
+def send_due_reminders(session: Session) -> None:
     """Send the reminders that are due. A periodic task of the worker."""
     if not is_office_hours(clock.now()):
         return
     today = clock.today()
-    for found in standings(session):
-        one = found.awaited
-        due = is_time(one.days, since=one.since, due_on=one.due_on, last=found.last, today=today)
-        if due and not found.stopped:
-            _send(session, None, one)
+    for state in list_awaited_states(session):
+        pending = state.awaited
+        is_due = is_reminder_due(
+            pending.days,
+            since=pending.since,
+            due_on=pending.due_on,
+            last_sent_on=state.last,
+            today=today,
+        )
+        if is_due and not state.stopped:
+            _send_reminder(session, None, pending)
 
 
-def _still_awaited(session: Session, keys: Sequence[queries.Key]) -> list[AwaitedState]:
-    found = [one for one in standings(session) if one.awaited.key in keys]
-    if not found:
+def _get_awaited_states(session: Session, keys: Sequence[queries.Key]) -> list[AwaitedState]:
+    states = [state for state in list_awaited_states(session) if state.awaited.key in keys]
+    if not states:
         raise DomainError("reminder.over")
-    return found
+    return states
 
 
-def send(session: Session, *, actor: Actor, keys: Sequence[queries.Key]) -> int:
+def send_reminders(session: Session, *, actor: Actor, keys: Sequence[queries.Key]) -> int:
     """Send reminders about these items now, and return the number of e-mails.
 
     Raises:
         DomainError: ``reminder.over`` when none is awaited any more, ``.sent_today``,
             ``.no_address``.
     """
-    unsent = [one.awaited for one in _still_awaited(session, keys) if one.last != clock.today()]
+    unsent = [
+        state.awaited for state in _get_awaited_states(session, keys) if state.last != clock.today()
+    ]
     if not unsent:
         raise DomainError("reminder.sent_today")
-    letters = sum(_send(session, actor, one) for one in unsent)
-    if not letters:
+    email_count = sum(_send_reminder(session, actor, pending) for pending in unsent)
+    if not email_count:
         raise DomainError("reminder.no_address")
-    return letters
+    return email_count
 
 
-def queue_letter(
+def queue_reminder_email(
     session: Session,
-    letter: ReminderLetter,
-    filed: HasIdentity,
+    reminder: ReminderEmail,
+    subject: HasIdentity,
     attachments: Sequence[dict[str, str]] = (),
 ) -> list[str]:
     """Queue an e-mail once per address, and return the recipients' names."""
-    people = {email.lower(): name for name, email in letter.people if email}
-    sender = sender_name(session)
-    for address, name in people.items():
-        link = letter.page and issue_link_by_address(session, email=address, target=letter.page)
-        email = letter.email.with_paragraphs(letter.personal.get(address, ""), link)
+    names_by_email = {email.lower(): name for name, email in reminder.people if email}
+    sender = get_sender_name(session)
+    for address, name in names_by_email.items():
+        link = reminder.page and issue_link_by_address(session, email=address, target=reminder.page)
+        email = reminder.email.with_paragraphs(reminder.personal.get(address, ""), link)
         queue_rendered(
             session,
             email,
             sender=sender,
             address=address,
             name=name,
-            subject_type=filed.__tablename__,
-            subject_id=filed.id,
+            subject_type=subject.__tablename__,
+            subject_id=subject.id,
             attachments=attachments,
         )
-    return list(people.values())
+    return list(names_by_email.values())
 
 
-def _send(session: Session, actor: Actor | None, one: Awaited) -> int:
+def _send_reminder(session: Session, actor: Actor | None, pending: Awaited) -> int:
     today = clock.today()
-    letter = one.letter(today)
-    people = queue_letter(session, letter, one.filed or one.subject)
-    if not people:
+    email = pending.letter(today)
+    recipient_names = queue_reminder_email(session, email, pending.filed or pending.subject)
+    if not recipient_names:
         return 0
     session.add(
         Reminder(
-            subject_type=one.key[0],
-            subject_id=one.key[1],
+            subject_type=pending.key[0],
+            subject_id=pending.key[1],
             sent_on=today,
             sent_at=clock.now(),
             sent_by=actor.name if actor else audit_log.SYSTEM_NAME,
-            people=", ".join(people),
-            heading=letter.email.subject,
-            text=letter.email.text,
+            people=", ".join(recipient_names),
+            heading=email.email.subject,
+            text=email.email.text,
         )
     )
-    if one.noted:
-        one.noted(clock.now())
-    _note(session, actor, one.subject, "sent", f"påminde {one.who} om {one.thing}")
-    return len(people)
+    if pending.noted:
+        pending.noted(clock.now())
+    _record_audit(
+        session, actor, pending.subject, "sent", f"påminde {pending.who} om {pending.thing}"
+    )
+    return len(recipient_names)
 
 
-_note = audit_log.Recorder("reminder")
+_record_audit = audit_log.Recorder("reminder")
 
 
-def stop(session: Session, *, actor: Actor, keys: Sequence[queries.Key], wanted: bool) -> None:
+def set_reminders_stopped(
+    session: Session, *, actor: Actor, keys: Sequence[queries.Key], should_stop: bool
+) -> None:
     """Stop or resume automatic reminders about these items. Idempotent.
 
     Raises:
         DomainError: ``reminder.over`` when it is not awaited any more.
     """
-    for found in _still_awaited(session, keys):
-        one, (table, row_id) = found.awaited, found.awaited.key
-        about = {"subject_type": table, "subject_id": row_id}
-        if wanted and not found.stopped:
-            session.add(StoppedReminder(**about, stopped_at=clock.now()))
-            _note(session, actor, one.subject, "stopped", f"stoppade påminnelser om {one.thing}")
-        elif found.stopped and not wanted:
-            session.execute(delete(StoppedReminder).filter_by(**about))
-            _note(session, actor, one.subject, "resumed", f"lät påminnelser om {one.thing} gå igen")
+    for state in _get_awaited_states(session, keys):
+        pending, (table, row_id) = state.awaited, state.awaited.key
+        subject_key = {"subject_type": table, "subject_id": row_id}
+        if should_stop and not state.stopped:
+            session.add(StoppedReminder(**subject_key, stopped_at=clock.now()))
+            _record_audit(
+                session,
+                actor,
+                pending.subject,
+                "stopped",
+                f"stoppade påminnelser om {pending.thing}",
+            )
+        elif state.stopped and not should_stop:
+            session.execute(delete(StoppedReminder).filter_by(**subject_key))
+            _record_audit(
+                session,
+                actor,
+                pending.subject,
+                "resumed",
+                f"lät påminnelser om {pending.thing} gå igen",
+            )

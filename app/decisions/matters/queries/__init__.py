@@ -17,13 +17,13 @@ from app.meetings.minutes.models import MinutesVersion
 
 def list_signed(session: Session, case_id: int) -> list[DecisionRecorded]:
     """List the attested §§ that are registered in a case, in the order they were decided."""
-    charter, signed = organisation.charter(session), []
+    charter, signed = organisation.get_charter(session), []
     for treatment in minutes.list_signed_treatments(session, case_id):
         meeting, paragraph = treatment.meeting, treatment.paragraph
         if paragraph is None or paragraph.record_id is None:
             continue
         year = meeting.held_on.year
-        pattern = charter.pattern_of(meeting.body_id, year)
+        pattern = charter.get_paragraph_pattern(meeting.body_id, year)
         signed.append(
             DecisionRecorded(
                 case_id=case_id,

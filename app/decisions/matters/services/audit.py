@@ -80,7 +80,7 @@ def _describe(session: Session, key: str, doubt: Doubt) -> Finding:
         paragraph = minutes.paragraph(session, doubt.paragraph_id)
         meeting = agenda_queries.meeting(session, paragraph.meeting_id)
         year = meeting.held_on.year
-        pattern = organisation.charter(session).pattern_of(meeting.body_id, year)
+        pattern = organisation.get_charter(session).get_paragraph_pattern(meeting.body_id, year)
         finding = replace(
             finding,
             case_number=meeting.case.number,
@@ -90,7 +90,7 @@ def _describe(session: Session, key: str, doubt: Doubt) -> Finding:
             body=meeting.body.name,
         )
     if case_id is not None:
-        case = register_queries.case(session, case_id)
+        case = register_queries.get_case(session, case_id)
         finding = replace(finding, case_number=case.number, title=case.heading)
     return finding
 
@@ -156,7 +156,7 @@ def close_findings(session: Session, *, actor: Actor, key: str, shown: str, note
     for row in rows:
         row.closed_at, row.closed_by, row.note = clock.now(), actor.name, note.strip()
     first = rows[0]
-    subject = register_queries.case(session, first.case_id) if first.case_id else first
+    subject = register_queries.get_case(session, first.case_id) if first.case_id else first
     sentence = f"avslutade kontrollen av {first.reference or 'beslutet'}: {first.note}"
     sentences = [row.sentence for row in rows]
     lifecycle.note(session, actor, subject, "findings_closed", sentence, findings=sentences)

@@ -72,10 +72,14 @@ def _check_reports(session: Session) -> Iterator[Doubt]:
 
     Only the report that the program wrote names that §.
     """
-    charter = organisation.charter(session)
+    charter = organisation.get_charter(session)
     for assignment, paragraph, meeting in list_reported_at_meetings(session):
         day = meeting.held_on
-        name = label(charter.pattern_of(meeting.body_id, day.year), paragraph.number or 0, day.year)
+        name = label(
+            charter.get_paragraph_pattern(meeting.body_id, day.year),
+            paragraph.number or 0,
+            day.year,
+        )
         is_cited = assignment.report == f"Redovisat på sammanträdet den {format_day(day)}, {name}."
         if is_cited and not set(_without_immediate(paragraph.texts)) <= _TAKING_NOTE:
             sentence = (

@@ -6,7 +6,7 @@ from dataclasses import replace
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import in_text
+from app.association.organisation.domain import format_mid_sentence
 from app.association.register import queries as register_queries
 from app.association.register.domain import AgendaMatter, DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling, MatterStage, ruling_to_json
@@ -50,7 +50,7 @@ def place(matter: Matter, *, actor: Actor, meeting_id: int, proposal: AgendaMatt
     """
     session = matter.session
     if not matter.is_decided_by(agenda_queries.meeting(session, meeting_id).body_id):
-        board = in_text(organisation.board(session).name)
+        board = format_mid_sentence(organisation.get_board(session).name)
         ruled = proposal.ruling.clauses if proposal.ruling else ()
         advice = tuple(f"föreslå {board} att {text}" for text in ruled)
         prepared = replace(proposal, ruling=None, clauses=advice)
@@ -133,7 +133,7 @@ def on_decision_recorded(session: Session, _actor: Actor | None, signed: Decisio
     if obstacle := _find_obstacle(matter, ruling):
         matter.await_ruling(signed)
         sentence = f"tog emot {cite(signed)}, vars beslut kansliet behöver ange"
-        case = register_queries.case(session, signed.case_id)
+        case = register_queries.get_case(session, signed.case_id)
         note(session, None, case, "awaits_ruling", sentence, why=format_error(obstacle))
         return
     row = new_ruling(signed, Origin.MINUTES, ruling, signed.clauses)

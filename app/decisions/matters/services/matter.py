@@ -70,7 +70,7 @@ class Matter(ABC):
         return ()
 
     def is_decided_by(self, body_id: int) -> bool:
-        return body_id == organisation.board(self.session).id
+        return body_id == organisation.get_board(self.session).id
 
     @abstractmethod
     def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling: ...

@@ -81,7 +81,7 @@ def state_ruling(
     for replaced in earlier:
         session.delete(replaced)
     sentence = f"angav vad som beslutades i {lifecycle.cite(signed)}"
-    case = register_queries.case(session, case_id)
+    case = register_queries.get_case(session, case_id)
     lifecycle.note(session, actor, case, "stated", sentence, ruling=row.content)
     return row
 
@@ -106,6 +106,6 @@ def confirm_ruling(
     cause = f"Rättad registrering av {lifecycle.cite(signed)}"
     lifecycle.apply(matter, actor, row, signed, cause=cause)
     sentence = f"bekräftade det som {row.stated_by} har angett om {lifecycle.cite(signed)}"
-    case = register_queries.case(session, case_id)
+    case = register_queries.get_case(session, case_id)
     lifecycle.note(session, actor, case, "confirmed", sentence, ruling=row.content)
     lifecycle.follow_treatments(session, actor, case_id)

@@ -434,7 +434,7 @@ def _lack(session: Session, row: queries.WaitingBoard, href: str) -> PanelLack:
 
 def _label(session: Session, row: queries.WaitingBoard) -> str:
     """Return "§ 62", as the body calls its §§ of that year (rule NUM)."""
-    pattern = organisation.charter(session).pattern_of(row.body_id, row.held_on.year)
+    pattern = organisation.get_charter(session).get_paragraph_pattern(row.body_id, row.held_on.year)
     return terms.label(pattern, row.number or 0, row.held_on.year)
 
 

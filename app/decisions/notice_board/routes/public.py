@@ -204,7 +204,7 @@ def index() -> ViewResponse:
         "decisions/notice_board/notice_board.html",
         notices=[{**_shown(one), "reading": links.get(one.id)} for one in notices],
         meetings=queries.coming_meetings(session, today),
-        appeal=organisation.charter(session).how_to_appeal,
+        appeal=organisation.get_charter(session).how_to_appeal,
     )
     if notices and request.user_agent.string != proving.OURSELVES:
         shown_to_somebody()
@@ -259,7 +259,7 @@ def show(posting_id: int) -> ViewResponse:
         one=_shown(found),
         reading=reading,
         decisions=[line for lines in services.decided_at(session, posting_id) for line in lines],
-        appeal=organisation.charter(session).how_to_appeal,
+        appeal=organisation.get_charter(session).how_to_appeal,
     )
 
 

@@ -82,7 +82,7 @@ def _require_member_notices(session: Session, minutes: AttestedMinutes) -> None:
             member_organisation_id=member.id,
             attested_on=minutes.attested_on,
         )
-        for member in organisation.members_with_board_duty(session, minutes.attested_on)
+        for member in organisation.list_members_with_board_duty(session, minutes.attested_on)
     )
     session.flush()
 
@@ -119,7 +119,7 @@ def _request_posting(
 
 
 def _board(session: Session, board_id: int) -> NoticeBoard:
-    for board in organisation.notice_boards(session, clock.today()):
+    for board in organisation.list_notice_boards(session, clock.today()):
         if board.id == board_id:
             return board
     raise DomainError("posting.no_such_board")
@@ -373,7 +373,7 @@ def unanswered(session: Session, postings: Sequence[Posting]) -> dict[int, Pause
 
 def _unseen(session: Session, postings: Sequence[Posting]) -> dict[int, Pauses]:
     since = min(one.posted_at for one in postings)
-    tolerance = timedelta(hours=organisation.charter(session).board_shown_tolerance_hours)
+    tolerance = timedelta(hours=organisation.get_charter(session).board_shown_tolerance_hours)
     spans, vouched = queries.spans(session, since), list[domain.Pause]()
 
     def pauses(one: Posting) -> Pauses:

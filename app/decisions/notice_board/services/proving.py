@@ -85,7 +85,7 @@ def prove_posting(
     context = proof_context(
         posting,
         minutes,
-        charter=organisation.charter(session),
+        charter=organisation.get_charter(session),
         address=board_address(),
         signed_by=_official(session, actor),
         replaces_broken=again,
@@ -126,7 +126,7 @@ def prove_closing(
         signed_by=_official(session, actor),
         appeal_until=appeal_day_on(session, posting),
         shown=shown(session, posting),
-        tolerance=timedelta(hours=organisation.charter(session).board_shown_tolerance_hours),
+        tolerance=timedelta(hours=organisation.get_charter(session).board_shown_tolerance_hours),
         vouched=_vouched(session, posting) if posting.notice_board.digital else (),
     )
     posting.closing_proof_id = register.register_document(
@@ -161,7 +161,7 @@ def _official(session: Session, actor: Actor | None) -> tuple[str, str]:
     held = [role for role in Role if actor and role in actor.roles & OFFICE_ROLES]
     if actor and held:
         return actor.name, ROLE_WORDS[held[0]]
-    office = organisation.office_at(session, clock.today())
+    office = organisation.list_office_seats(session, clock.today())
     return next(
         ((one.name, one.role_word) for one in office if one.role is Role.DIRECTOR), ("", "")
     )
@@ -272,7 +272,9 @@ def queue_warning_when_unseen(session: Session) -> None:
     told = outbox.messages_about(session, subject_type=ABOUT, subject_id=about)
     if now - since < _A_WHILE or any(one.created_at >= since for one in told):
         return
-    people = {one.email: one.name for one in organisation.office_at(session, today) if one.email}
+    people = {
+        one.email: one.name for one in organisation.list_office_seats(session, today) if one.email
+    }
     email = render_email(
         "decisions/notice_board/email/board_unreachable.txt", since=since, link=board_address()
     )

@@ -106,7 +106,7 @@ def _page(year: int, row: Budget | None = None) -> ViewResponse:
         meetings=[meeting for meeting in standing if meeting.held_on >= since],
         consulted=queries.consultation(session, year),
         revision=queries.revision(session, plan),
-        places=register.places_of(
+        places=register.map_decision_urls(
             session, require_actor(), {v.cited for v in every if v.adopted_by_id}
         ),
         put_off=put_off,

@@ -199,7 +199,7 @@ class BudgetMatter(Matter):
         heard = self.row.heard
         if not heard:
             return None
-        board = organisation.board(self.session)
+        board = organisation.get_board(self.session)
         return DecisionRecorded(
             self.case_id,
             heard["record_id"],

@@ -8,7 +8,7 @@ from datetime import date, timedelta
 from enum import StrEnum
 from typing import Protocol, TypeVar
 
-from app.association.register.domain.wording import inside
+from app.association.register.domain.wording import format_as_subclause
 from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
 from app.funding.applications.domain.changes import Grant, Line, by_year, difference
 from app.funding.applications.domain.tailoring import Rhythm

@@ -45,7 +45,7 @@ def answer(token: str) -> ViewResponse:
             "funding/applying/invitation_lapsed.html", reason=format_error(error)
         ), 410
     application_id = invitation.application_id
-    user, actor = accounts.user_by_email(db.session(), invitation.email), current_actor()
+    user, actor = accounts.find_user_by_email(db.session(), invitation.email), current_actor()
     has_login = user is not None and user.is_activated
     is_invitee = user is not None and actor is not None and actor.user_id == user.id
     declines = request.form.get("do") == "decline"

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
 from app.association.accounts import services as people
-from app.association.accounts.domain import fold_email, hash_token
+from app.association.accounts.domain import hash_token, normalize_email
 from app.funding.applications import queries as application_queries
 from app.funding.applications import services as applications
 from app.funding.applications.domain import PART_WORDS
@@ -41,7 +41,7 @@ def invite(
         DomainError: a limit is reached; on ``email`` when it is empty or invited already.
     """
     application = application_queries.application_for_update(session, application_id)
-    email = fold_email(colleague.email)
+    email = normalize_email(colleague.email)
     _check_new_invitation(session, actor, application_id, email)
     token = secrets.token_urlsafe(_TOKEN_BYTES)
     invitation = ColleagueInvitation(
@@ -58,7 +58,7 @@ def invite(
     session.flush()
     sentence = f"bjöd in en kollega: {PART_WORDS[colleague.part].lower()}"
     note(session, actor, application, "invite_colleague", sentence)
-    user = accounts.user_by_email(session, email)
+    user = accounts.find_user_by_email(session, email)
     if not (user and user.closed_at) and not applications.is_office_address(session, email):
         _send(session, invitation, token)
     return invitation
@@ -68,7 +68,7 @@ def _check_new_invitation(session: Session, actor: Actor, application_id: int, e
     if not email:
         raise DomainError("application.collaborator_email_missing", field="email")
     for collaborator in application_queries.collaborators(session, application_id):
-        if fold_email(collaborator.person.email) == email:
+        if normalize_email(collaborator.person.email) == email:
             name = collaborator.person.name
             raise DomainError("application.already_collaborator", field="email", name=name)
     invitations = queries.list_invitations(session, application_id)
@@ -85,7 +85,7 @@ def _check_new_invitation(session: Session, actor: Actor, application_id: int, e
 
 
 def _send(session: Session, invitation: ColleagueInvitation, token: str) -> None:
-    association = accounts.sender_name(session)
+    association = accounts.get_sender_name(session)
     email = render_email(
         "funding/applying/email/colleague_invitation.txt",
         association=association,
@@ -132,7 +132,7 @@ def accept(session: Session, *, actor: Actor, invitation: ColleagueInvitation) -
     Raises:
         DomainError: ``invitation.other_login``, ``invitation.office``.
     """
-    user = accounts.user_by_email(session, invitation.email)
+    user = accounts.find_user_by_email(session, invitation.email)
     if user is None or user.id != actor.user_id:
         raise DomainError("invitation.other_login")
     if applications.is_office_address(session, invitation.email):
@@ -162,7 +162,7 @@ def accept_with_new_login(
     if person.user is not None and person.user.is_activated:
         raise DomainError("invitation.other_login")  # the link never replaces a password
     link = people.invite(session, actor=None, person_id=person.id, email=invitation.email)
-    user = db.or_404(accounts.user_by_email(session, invitation.email))
+    user = db.or_404(accounts.find_user_by_email(session, invitation.email))
     accept(session, actor=Actor(user.id, person.id, person.name), invitation=invitation)
     return link
 

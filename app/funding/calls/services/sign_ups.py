@@ -60,14 +60,14 @@ def ask_for_link(
     since = now - call_domain.SIGN_UP_WINDOW
     if sign_ups_since(session, since, address=asker.address) >= call_domain.SIGN_UPS_PER_ADDRESS:
         raise LimitReached("application.too_many_sign_ups")
-    email = domain.fold_email(asker.email)
+    email = domain.normalize_email(asker.email)
     if sign_ups_since(session, since, email=email) >= call_domain.SIGN_UPS_PER_EMAIL:
         return
     quotas.spend(session, call_domain.SIGN_UPS_PER_NETWORK_A_DAY, asker.address)
     quotas.spend(session, call_domain.SIGN_UPS_IN_ALL, quotas.EVERYBODY)
     if not quotas.try_spend(session, call_domain.SIGN_UPS_PER_EMAIL_A_DAY, email):
         return
-    user = accounts.user_by_email(session, email)
+    user = accounts.find_user_by_email(session, email)
     known = user is not None and (user.is_activated or user.closed_at is not None)
     token = "" if known else secrets.token_urlsafe(32)
     made = SignUp(
@@ -145,7 +145,7 @@ def use_sign_up(
     person = services.let_in(
         session, actor=None, colleague=colleague, link_of=remembered, self_service=True
     )
-    user = db.or_404(accounts.user_by_email(session, found.email))
+    user = db.or_404(accounts.find_user_by_email(session, found.email))
     applicant = Actor(user.id, person.id, person.name)
     made = drafts.create_draft(session, actor=applicant, call_id=found.call_id)
     return made, links[-1] if links else ""

@@ -95,7 +95,9 @@ def _listed(actor: Actor, wanted: Wanted, page: int | None) -> Statement:
 
 def _with_words(session: Session, text: str) -> Iterator[ColumnElement[bool]]:
     columns = (Application.name, Application.organisation, Case.number)
-    for word in search_terms.split_query(register.sought(session, text)) if text else ():
+    for word in (
+        search_terms.split_query(register.resolve_search_text(session, text)) if text else ()
+    ):
         yield text_search.contains_any_spelling(session, word, *columns)
 
 

@@ -7,7 +7,7 @@ from flask import render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import in_text, spoken
+from app.association.organisation.domain import format_mid_sentence, strip_abbreviation
 from app.association.register.services import decisions_published
 from app.decisions.notice_board import services as notice_board
 from app.funding.agreements import queries as agreement_queries
@@ -110,7 +110,7 @@ def applicant_page(
     former = actor.person_id in access.former
     effect = ruling_queries.effect(session, application.id)
     decision, paragraph = effect or (None, None)
-    body_name = spoken(paragraph.body_name) if paragraph else "Styrelsen"
+    body_name = strip_abbreviation(paragraph.body_name) if paragraph else "Styrelsen"
     return render_template(
         "funding/casework/applicant.html",
         former=former,
@@ -124,7 +124,7 @@ def applicant_page(
         if application.outcome
         else None,
         body_name=body_name,
-        body_in_text=in_text(body_name),
+        body_in_text=format_mid_sentence(body_name),
         decision=decision,
         clauses=ruling_queries.get_clauses(*effect) if effect else (),
         comparison=ruling_queries.comparison(session, application),

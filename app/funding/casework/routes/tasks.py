@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import CaseDeadline, should_be_registered_by
+from app.association.register.domain import CaseDeadline, compute_registration_deadline
 from app.funding.applications.domain import ApplicationState, changes
 from app.funding.applications.domain.opinions import Unity
 from app.funding.applications.models import Preparation
@@ -84,7 +84,7 @@ def _to_register(row: WaitingRow) -> Task:
     return Task(
         text=f"Registrera ansökan {row.name}",
         href=url_for("applications.workspace", application_id=row.application_id),
-        due=should_be_registered_by(clock.local_date(row.submitted_at)),
+        due=compute_registration_deadline(clock.local_date(row.submitted_at)),
         rule=_AT_ONCE,
     )
 

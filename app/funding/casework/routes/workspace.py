@@ -10,8 +10,8 @@ from flask import make_response, redirect, render_template, url_for
 from markupsafe import Markup, escape
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import CasePanel, should_be_registered_by
-from app.association.register.services import places_of
+from app.association.register.domain import CasePanel, compute_registration_deadline
+from app.association.register.services import map_decision_urls
 from app.documents.files.domain import format_size
 from app.funding.agreements import queries as agreement_queries
 from app.funding.applications import domain, policies, queries, routes
@@ -161,7 +161,7 @@ def _missing(
             "kind": "late" if late else "warning",
         }
     elif application.state is ApplicationState.SUBMITTED and application.submitted_at:
-        last_day = should_be_registered_by(clock.local_date(application.submitted_at))
+        last_day = compute_registration_deadline(clock.local_date(application.submitted_at))
         if today > last_day:
             text = f"Ansökan skulle ha registrerats senast {last_day.isoformat()}"
             yield {"text": text, "href": "", "kind": "late"}
@@ -367,7 +367,7 @@ def _decided_at(session: Session, application: Application, actor: Actor) -> str
     if application.decision_record_id is None:
         return ""
     cited = application.decision_cited
-    return places_of(session, actor, [cited]).get(cited, "")
+    return map_decision_urls(session, actor, [cited]).get(cited, "")
 
 
 def _short(application: Application, content: Content, place: str) -> list[tuple[str, str]]:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.reminders.services import Awaited, ReminderLetter
+from app.association.reminders.services import Awaited, ReminderEmail
 from app.funding.applications import notifications, queries, services
 from app.funding.applications.domain import OpinionState, WriterPart
 from app.funding.applications.models import Application, CompletionRequest, Preparation
@@ -51,7 +51,7 @@ def _letter(
     email: Email,
     *,
     people: Iterable[tuple[str, str]] | None = None,
-) -> ReminderLetter:
+) -> ReminderEmail:
     """Build a reminder e-mail, masking personnummer since nobody reviews it before sending."""
     if people is None:
         people = (
@@ -60,7 +60,7 @@ def _letter(
     text = services.masked(
         session, email.text, place=notifications.get_screening_place(application)
     )
-    return ReminderLetter(list(people), replace(email, text=text))
+    return ReminderEmail(list(people), replace(email, text=text))
 
 
 def _writers(
@@ -89,7 +89,7 @@ def _completions(session: Session) -> Iterator[Awaited]:
         )
 
 
-def _completion_letter(session: Session, found: CompletionRequest, today: date) -> ReminderLetter:
+def _completion_letter(session: Session, found: CompletionRequest, today: date) -> ReminderEmail:
     application = found.application
     email = render_email(
         "funding/casework/email/completion_reminder.txt",
@@ -124,7 +124,7 @@ def _opinions(session: Session) -> Iterator[Awaited]:
 
 def _opinion_letter(
     session: Session, round_: Preparation, due_on: date, today: date
-) -> ReminderLetter:
+) -> ReminderEmail:
     application = round_.application
     email = render_email(
         "funding/casework/email/opinion_reminder.txt",
@@ -156,7 +156,7 @@ def _drafts(session: Session, today: date) -> Iterator[Awaited]:
 
 def _draft_letter(
     session: Session, found: Application, last_day: date, _today: date
-) -> ReminderLetter:
+) -> ReminderEmail:
     email = render_email(
         "funding/casework/email/draft_reminder.txt",
         name=_name(found),
@@ -187,7 +187,7 @@ def _agreements(session: Session) -> Iterator[Awaited]:
 
 def _agreement_letter(
     session: Session, found: Agreement, offered_on: date, _today: date
-) -> ReminderLetter:
+) -> ReminderEmail:
     application = found.application
     email = render_email(
         "funding/casework/email/agreement_reminder.txt",

@@ -10,7 +10,7 @@ from flask import url_for
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import CasePanel
-from app.association.register.services import places_of
+from app.association.register.services import map_decision_urls
 from app.funding.approvers.queries import find_confirmers, list_approvers
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativePanel, owner
@@ -40,7 +40,7 @@ def writes(session: Session, actor: Actor, found: Initiative) -> bool:
 def places(grants: Iterable[Application]) -> dict[int, str]:
     """Map application ids to the URL where the user can read each one's §."""
     cited = {one.id: one.decision_cited for one in grants}
-    found = places_of(db.session(), require_actor(), set(cited.values()))
+    found = map_decision_urls(db.session(), require_actor(), set(cited.values()))
     return {application_id: found.get(one, "") for application_id, one in cited.items()}
 
 

@@ -116,7 +116,7 @@ def move(initiative_id: int) -> ViewResponse:
         ends = {"source": lines[form.source.data].key, "target": lines[form.target.data].key}
         if _enters(form, adjusting.move, found, ore=form.amount.data or 0, **ends):
             return flash_and_redirect("Medlen är flyttade.", ".show", initiative_id=found.id)
-    percent = organisation.charter(db.session()).move_percent
+    percent = organisation.get_charter(db.session()).move_percent
     limits = [
         (
             year,

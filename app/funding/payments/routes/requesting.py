@@ -9,7 +9,7 @@ from typing import Any
 from flask import Blueprint, abort, flash, request, url_for
 from sqlalchemy.orm import Session
 
-from app.association.accounts.queries import second_factors
+from app.association.accounts.queries import load_second_factors
 from app.association.register.domain import READ_REGISTER
 from app.documents.files.domain import DOCX
 from app.funding.initiatives import queries as initiatives
@@ -265,7 +265,7 @@ def _page(
         d=row.frozen if row.payment else documents.table(money, row.amounts),
         steps=_progress(row),
         offered=offered,
-        factors=second_factors(session, actor.user_id) if _E.APPROVE in reasons else None,
+        factors=load_second_factors(session, actor.user_id) if _E.APPROVE in reasons else None,
         is_unconfirmed=actor.person_id in hands.unconfirmed,
         edits=_E.SEND in reasons,
         confirms=new_giro or bool(row.payment and row.payment.listed),

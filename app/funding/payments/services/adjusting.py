@@ -89,7 +89,7 @@ def move(session: Session, entry: Adjusting, *, source: Key, target: Key, ore: i
     """Move money between two costs of a year; raises DomainError beyond the limit (rule MOVE)."""
     money = _open(session, entry)
     _refuse_while_signing(session, entry.found)
-    rules.check_move(money, source, target, ore, organisation.charter(session).move_percent)
+    rules.check_move(money, source, target, ore, organisation.get_charter(session).move_percent)
     payment_id = None
     if parts := rules.rebooked(money, source, target, ore):
         kind, more = PaymentKind.REBOOKED, {"paid_on": clock.today(), "note": entry.note}
@@ -312,7 +312,7 @@ def strike(session: Session, entry: Adjusting, *, row: Strikable) -> None:
     for change in queries.line_changes(session, found):
         if isinstance(row, Payment) and change.payment_id == row.id:
             change.struck_on = change.struck_on or row.struck_on
-    percent = organisation.charter(session).move_percent
+    percent = organisation.get_charter(session).move_percent
     rules.check_struck(before, queries.account(session, found), percent)
     what = _named(row)
     _log(session, entry, "struck", f"makulerade posten {what}")

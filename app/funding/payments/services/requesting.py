@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
-from app.association.accounts.services.strong import confirm_strongly, with_help_noted
+from app.association.accounts.services.strong import append_interventions, confirm_strongly
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
-from app.association.reminders.services.arriving import arrived
+from app.association.reminders.services.arrivals import record_arrival
 from app.documents.files import services as files
 from app.documents.files.domain import clean_filename_part
 from app.documents.kinds.reports import REKVISITION
@@ -138,7 +138,9 @@ def send(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -
     sent = f"{row.sent_on} av {actor.name}" + ("" if own else ", kansliet, efter bifogat original")
     _register(session, actor, row, sent, RecordDirection.IN)
     name = mask_personal_numbers(found.name)
-    arrived(session, actor=actor, text=f"Rekvisition {row.number} för {name}", place=row.place)
+    record_arrival(
+        session, actor=actor, text=f"Rekvisition {row.number} för {name}", path=row.place
+    )
     email = render_email(
         "funding/payments/email/request_received.txt",
         initiative=row.initiative,
@@ -261,7 +263,7 @@ def approve(
     _refuse_hindered(session, row)
     told = f"attesterade {row.amount_words} för {row.initiative.name} till {row.giro.lower()}"
     told += _confirm_account(session, actor, row, confirmed=confirmed)
-    advance(session, actor, row, RequestEvent.APPROVE, with_help_noted(session, actor, told))
+    advance(session, actor, row, RequestEvent.APPROVE, append_interventions(session, actor, told))
     row.approved_by_id, row.approved_on = actor.person_id, clock.today()
     session.flush()
     _register(session, actor, row, row.frozen["inskickad"], RecordDirection.INTERNAL)
@@ -270,7 +272,7 @@ def approve(
     text = (
         f"Rekvisition {row.number} för {mask_personal_numbers(row.initiative.name)} är attesterad"
     )
-    arrived(session, actor=actor, text=text, place="/utbetalningar")
+    record_arrival(session, actor=actor, text=text, path="/utbetalningar")
 
 
 def approve_strongly(

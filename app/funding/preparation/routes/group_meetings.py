@@ -113,7 +113,7 @@ def group_meeting(meeting_id: int) -> ViewResponse:
     if request.method == "POST" and not keeper:
         raise NotFound
     rounds = queries.treated(session, meeting.id)
-    seats = organisation.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
+    seats = organisation.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     form = GroupMeetingForm.for_meeting(meeting, seats)
     if keeper:
         form.add_positions(rounds)

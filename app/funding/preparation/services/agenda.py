@@ -78,7 +78,7 @@ def put_on_agenda(
         ruling=to_matter_ruling(session, application, ruling_queries.ruling_of(row)),
         papers=tuple(papers),
     )
-    if meeting.body_id == organisation.board(session).id:
+    if meeting.body_id == organisation.get_board(session).id:
         application.delegated_body_id = None
     elif delegated:
         application.delegated_body_id = meeting.body_id

@@ -39,7 +39,7 @@ def list_unanswered_seats(session: Session, round_: Preparation) -> list[SeatRow
     waiting = {
         row.member_organisation_id for row in round_.opinions if row.state is OpinionState.OPEN
     }
-    seats = organisation.seats_at(session, body_id=round_.body_id, day=clock.today())
+    seats = organisation.list_seats_on(session, body_id=round_.body_id, day=clock.today())
     by_email = {
         seat.email.lower(): seat
         for seat in seats
@@ -74,12 +74,12 @@ def check_request(session: Session, application: Application, body_ids: Sequence
     """Check the request for opinions that these groups would get; see ``issue_link``."""
     person_ids = {
         seat.person_id
-        for seat in organisation.all_seats_at(session, clock.today())
+        for seat in organisation.list_all_seats_on(session, clock.today())
         if seat.body_id in body_ids and seat.member_organisation_id is not None
     }
     with_link: set[int] = set()
     if person_ids and not queries.is_confidential(session, application):
-        with_link = {row.id for row in accounts.people(session) if row.closed_at is None}
+        with_link = {row.id for row in accounts.list_people(session) if row.closed_at is None}
     return check_before_send(session, person_ids, with_own_link=with_link)
 
 
@@ -102,7 +102,7 @@ def resolve_link(session: Session, token: str) -> LinkAccess | None:
     if link is None or queries.has_closed_login(session, link.person_id):
         return None
     round_ = queries.preparation(session, link.preparation_id)
-    seats = organisation.seats_at(session, body_id=round_.body_id, day=clock.today())
+    seats = organisation.list_seats_on(session, body_id=round_.body_id, day=clock.today())
     seat = next((row for row in seats if row.person_id == link.person_id), None)
     own = queries.own_opinions(session, round_, link.person_id)
     if seat is None or seat.email.lower() != link.email or not own:

@@ -239,7 +239,7 @@ class ApplicationMatter(Matter):
         kept = queries.waiting_paragraph(self.session, self.application)
         if kept is None:
             return None
-        body_id = self.application.delegated_body_id or organisation.board(self.session).id
+        body_id = self.application.delegated_body_id or organisation.get_board(self.session).id
         return DecisionRecorded(
             self.case_id,
             kept.record_id,

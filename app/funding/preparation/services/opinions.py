@@ -56,7 +56,7 @@ def going_on(preparation: Preparation | None) -> Preparation:
 
 def group(session: Session, body_id: int) -> Body:
     """Return a preparatory group; raises DomainError on ``body_id`` for any other body."""
-    body = organisation.body(session, body_id)
+    body = organisation.get_body(session, body_id)
     if body.kind is not BodyKind.PREPARATORY:
         raise DomainError("preparation.not_preparatory", field="body_id", body=body.name)
     return body

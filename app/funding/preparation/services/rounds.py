@@ -86,7 +86,7 @@ def call_off(session: Session, *, application: Application, preparation: Prepara
 
 def _people(session: Session, body_id: int) -> list[Recipient]:
     """Return everybody who speaks for a member in the group."""
-    seats = organisation.seats_at(session, body_id=body_id, day=clock.today())
+    seats = organisation.list_seats_on(session, body_id=body_id, day=clock.today())
     return [Recipient(seat.name, seat.email) for seat in seats if seat.member_organisation_id]
 
 
@@ -318,8 +318,8 @@ def board_hints(session: Session, case_id: int) -> tuple[RecusalHint, ...]:
         return ()
     about = domain.involved(queries.answers(session, application.id))
     writing = queries.writers(session, application.id)
-    board = organisation.board(session)
-    seats = organisation.seats_at(session, body_id=board.id, day=clock.today())
+    board = organisation.get_board(session)
+    seats = organisation.list_seats_on(session, body_id=board.id, day=clock.today())
     employers = rows.employers(session, [seat.person_id for seat in seats])
     found = []
     for seat in seats:

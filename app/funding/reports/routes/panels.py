@@ -88,13 +88,13 @@ def results_panel(session: Session, found: Initiative, actor: Actor) -> Initiati
     own = queries.schedule(session, found)
     opens = actor.may(READ_REGISTER) or _writes(session, actor, found)
     secret = not opens and queries.is_marked(session, found, list(own.sent.values()))
-    least = organisation.charter(session).smallest_group if secret else 0
+    least = organisation.get_charter(session).smallest_group if secret else 0
     return _results(so_far(session, own, own.sent, least=least))
 
 
 def public_panel(session: Session, found: Initiative) -> InitiativePanel | None:
     """Build the public results panel, without small groups (rule SMALL) or secrets (rule O3)."""
-    least = organisation.charter(session).smallest_group
+    least = organisation.get_charter(session).smallest_group
     return _results(openly(session, queries.schedule(session, found), least=least))
 
 

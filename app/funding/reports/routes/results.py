@@ -76,7 +76,7 @@ def index() -> ViewResponse:
     awaited = sorted(
         iter_awaited(session, every if handles else (), today), key=lambda one: one.due_on
     )
-    reminded = sent_reminders.last_days(session)
+    reminded = sent_reminders.map_last_reminder_days(session)
     awaited_ids = {report.subject.id for report in awaited}
     recipients = queries.list_recipients(
         session, [own.initiative for own in every if own.initiative.id in awaited_ids]
@@ -109,7 +109,7 @@ def remind() -> ViewResponse:
     keys = [("initiative", one) for one in request.form.getlist("insats", type=int)]
     try:
         with db.transaction() as session:
-            letters = reminders.send(session, actor=require_actor(), keys=keys)
+            letters = reminders.send_reminders(session, actor=require_actor(), keys=keys)
     except DomainError as error:
         flash(format_error(error), "error")
         return redirect_to("results.index")
@@ -125,13 +125,13 @@ def _situation(every: Sequence[queries.Schedule], *, exact: bool = False) -> que
     Files are passed on, so they hide small groups from everybody.
     """
     session = db.session()
-    least = 0 if exact else organisation.charter(session).smallest_group
+    least = 0 if exact else organisation.get_charter(session).smallest_group
     return queries.situation(session, every, year=_year(every), today=clock.today(), least=least)
 
 
 def _context(found: queries.Situation) -> documents.Context:
     session = db.session()
-    head, body = organisation.get_association(session), organisation.board(session).name
+    head, body = organisation.get_association(session), organisation.get_board(session).name
     return documents.situation_context(
         found, read_year(session, found.year), head, body=body, today=clock.today()
     )

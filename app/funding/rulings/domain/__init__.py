@@ -13,7 +13,11 @@ from datetime import date
 from enum import StrEnum
 from types import MappingProxyType
 
-from app.association.register.domain.wording import CONDITION_LEAD, inside, motivated
+from app.association.register.domain.wording import (
+    CONDITION_LEAD,
+    format_as_subclause,
+    format_reasons_clause,
+)
 from app.funding.applications import domain
 from app.funding.applications.domain import (
     ApplicationKind,
@@ -468,17 +472,17 @@ def _rest(ruling: Ruling, lines: Sequence[AppliedLine]) -> Iterable[str]:
 
 def _conditions(ruling: Ruling) -> Iterable[str]:
     for condition in ruling.conditions:
-        yield CONDITION_LEAD + inside(condition)
+        yield CONDITION_LEAD + format_as_subclause(condition)
 
 
 def _reject(ruling: Ruling, matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
     about = changes.about_words(matter.change.topic if matter.change else None)
     what = f"avslå ansökan från {matter.applicant} om {about} av insatsen {matter.name}"
-    yield f"{what} {motivated(ruling.reasons)}"
+    yield f"{what} {format_reasons_clause(ruling.reasons)}"
 
 
 def _refer_back(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
-    where = inside(ruling.refer_to)
+    where = format_as_subclause(ruling.refer_to)
     link = "" if where.startswith(("till ", "för ")) else "för att "
     yield f"återremittera ärendet {link}{where}"
 

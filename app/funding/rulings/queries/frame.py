@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session
 
-from app.association.organisation.queries import hidden_features
+from app.association.organisation.queries import get_hidden_features
 from app.funding.applications import domain, models
 from app.funding.applications.models import Application
 from app.funding.ledger.domain import Measure
@@ -49,7 +49,7 @@ def room(
     its proposal there; ``ruling`` is the one being edited on its page. For an association that
     keeps no budget in Klubba, an application gets no frame rows.
     """
-    if application and Feature.MONEY in hidden_features(session):
+    if application and Feature.MONEY in get_hidden_features(session):
         return []
     first = clock.today().year
     years = {*range(first, first + YEARS_SHOWN), *(ruling.by_year if ruling else ()), *also}

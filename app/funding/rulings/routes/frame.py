@@ -2,7 +2,7 @@
 
 from flask import request
 
-from app.association.register.services import places_of
+from app.association.register.services import map_decision_urls
 from app.funding.applications.policies import MANAGE_FRAME, SEE_MONEY
 from app.funding.applications.routes import pages
 from app.funding.rulings.forms import FrameForm
@@ -46,7 +46,7 @@ def _page(form: FrameForm) -> ViewResponse:
         frame=years,
         frames=frames,
         decisions=decided,
-        places=places_of(
+        places=map_decision_urls(
             session, require_actor(), {one.application.decision_cited for one in decided}
         ),
         may_write=require_actor().may(MANAGE_FRAME),

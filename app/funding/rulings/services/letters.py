@@ -5,7 +5,7 @@ from __future__ import annotations
 from sqlalchemy.orm import Session
 
 from app.association.register.domain import RecordDirection
-from app.association.register.domain.wording import inside
+from app.association.register.domain.wording import format_as_subclause
 from app.decisions.notice_board import services as notice_board
 from app.documents import kinds
 from app.documents.files import services as files
@@ -51,7 +51,7 @@ def _get_unquoted_reasons(context: Context, row: ApplicationDecision) -> str:
     """Return the reasons for the decision, or "" if its att-satser already quote them."""
     decided = "\n".join(f"att {clause}" for clause in context["beslut"])
     reasons = queries.ruling_of(row).reasons
-    return "" if inside(reasons).casefold() in decided.casefold() else reasons
+    return "" if format_as_subclause(reasons).casefold() in decided.casefold() else reasons
 
 
 def send_letter(session: Session, *, actor: Actor, application_id: int) -> DecisionLetter:

@@ -5,7 +5,7 @@ from typing import NamedTuple
 from sqlalchemy import and_, func, or_, select
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import fold_email
+from app.association.accounts.domain import normalize_email
 from app.association.accounts.models import Person
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.models import Summons, SummonsRecipient
@@ -56,6 +56,6 @@ def list_addressees(session: Session, meeting_id: int) -> dict[int, Addressee]:
     for row in rows:
         sent_to = addressees[row.id].sent_to if row.id in addressees else ()
         if row.address:
-            sent_to += (fold_email(row.address),)
-        addressees[row.id] = Addressee(fold_email(row.email), sent_to, row.message_id)
+            sent_to += (normalize_email(row.address),)
+        addressees[row.id] = Addressee(normalize_email(row.email), sent_to, row.message_id)
     return addressees

@@ -354,7 +354,7 @@ def _matters(session: Session, wanted: ColumnElement[bool]) -> Sequence[WaitingM
 
 def possible_authors(session: Session) -> dict[int, str]:
     """Return the label of everybody with a login by person id, in the order of the names."""
-    return {row.id: row.label for row in accounts.people(session) if row.user_id is not None}
+    return {row.id: row.label for row in accounts.list_people(session) if row.user_id is not None}
 
 
 def author_ids(session: Session, item_id: int) -> Sequence[int]:

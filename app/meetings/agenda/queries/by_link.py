@@ -28,7 +28,7 @@ marked_documents: Hook[[Session, Collection[str]], set[str]] = Hook()
 
 def readers(session: Session, meeting: Meeting) -> set[int]:
     """Return the ids of the people who may read the papers by link today, without a login."""
-    return entitled(session, meeting) if organisation.charter(session).papers_by_link else set()
+    return entitled(session, meeting) if organisation.get_charter(session).papers_by_link else set()
 
 
 def entitled(session: Session, meeting: Meeting) -> set[int]:
@@ -42,7 +42,7 @@ def entitled(session: Session, meeting: Meeting) -> set[int]:
     then, now = (
         {
             seat.person_id
-            for seat in organisation.seats_at(session, body_id=meeting.body_id, day=day)
+            for seat in organisation.list_seats_on(session, body_id=meeting.body_id, day=day)
         }
         for day in (meeting.held_on, max(today, meeting.held_on))
     )
@@ -59,7 +59,7 @@ def last_day(session: Session, meeting: Meeting, person_id: int) -> date:
     """Return the last day that a reader's link is valid; earlier if their seat ends first."""
     if person_id in _guests(session, meeting):
         return meeting.hours.last_day + LASTS
-    seats = organisation.every_seat_of(session, person_id)
+    seats = organisation.list_person_seats(session, person_id)
     last = max(clock.today(), meeting.held_on)
     for seat in sorted(seats, key=attrgetter("valid_from")):
         if seat.body_id == meeting.body_id and (seat.valid_from - last).days <= 1:  # no gap

@@ -81,7 +81,9 @@ class InvitedRow(NamedTuple):
 
 def convened(session: Session, meeting: Meeting) -> Convened:
     """Return who is called to the meeting: the body's seats of that day and the invited."""
-    seats = organisation_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
+    seats = organisation_queries.list_seats_on(
+        session, body_id=meeting.body_id, day=meeting.held_on
+    )
     called: set[int] = set()
     regulars = tuple(_seated(seats, called, regular=True))
     substitutes = tuple(_seated(seats, called, regular=False))

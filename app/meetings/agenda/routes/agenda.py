@@ -396,7 +396,7 @@ def write_item(day: date, item_id: int) -> ViewResponse:
         "meetings/agenda/write_item.html",
         meeting=meeting,
         item=item,
-        lead=organisation_queries.charter(session).proposal_words,
+        lead=organisation_queries.get_charter(session).proposal_words,
         annexes=[p for p in item_queries.annexes(session, meeting.id) if p.item_id == item.id],
         entries=item_queries.item_events(session, item),
     )
@@ -491,7 +491,7 @@ def author_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
             f"{ui.short_date(item.meeting.day)}",
             href=url_for("meetings.write_item", day=item.meeting.day, item_id=item.id),
             due=domain.last_summons_day(
-                item.meeting.day, organisation_queries.charter(session).summons_days + 1
+                item.meeting.day, organisation_queries.get_charter(session).summons_days + 1
             ),
             mine=True,
         )

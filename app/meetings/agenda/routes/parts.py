@@ -50,7 +50,7 @@ def _since_summons(whole: MeetingWhole) -> tuple[bool, list[str]]:
 def facts_of(whole: MeetingWhole, days: int | None) -> journey.AgendaFacts:
     """Collect the facts that the checks for missing things need about a meeting."""
     meeting, called = whole.meeting, whole.convened
-    charter = organisation_queries.charter(db.session())
+    charter = organisation_queries.get_charter(db.session())
     fixed = {one.heading for one in agenda.standing_items(charter.fixed_items, "")}
     changed, unsummoned = _since_summons(whole)
     return journey.AgendaFacts(

@@ -66,10 +66,10 @@ def index() -> ViewResponse:
 def new() -> ViewResponse:
     """Plan a meeting of the board, or of another body that meets."""
     session = db.session()
-    found = organisation_queries.bodies(session, clock.today())
+    found = organisation_queries.list_bodies(session, clock.today())
     bodies = [body for body in found if body.kind in MEETS]  # the board first
-    form = MeetingForm.for_meeting(None, accounts_queries.people(session), bodies)
-    board = organisation_queries.board(session)
+    form = MeetingForm.for_meeting(None, accounts_queries.list_people(session), bodies)
+    board = organisation_queries.get_board(session)
     if not form.is_submitted():
         form.suggest(require_actor().person_id, latest_meeting(session, body_id=board.id))
     values = {"body_id": board.id} | form.service_kwargs
@@ -101,7 +101,7 @@ def _form_page(form: Form, heading: str, back: str, meeting: Meeting | None = No
 def edit(day: date) -> ViewResponse:
     """Change when and where the meeting is held."""
     meeting = routes.meeting_for(day, PLAN_MEETINGS)
-    form = MeetingForm.for_meeting(meeting, accounts_queries.people(db.session()))
+    form = MeetingForm.for_meeting(meeting, accounts_queries.list_people(db.session()))
     if form.run_on_submit(planning.edit_meeting, meeting=meeting):
         flash("Ändringen är sparad.", "success")
         if meeting.state is MeetingState.SUMMONED:
@@ -152,7 +152,7 @@ def invitees(day: date) -> ViewResponse:
     chosen = {row.person_id: row.part for row in sending.invitees(session, meeting)}
     convened = sending.convened(session, meeting)
     seated = {p.person_id for p in (*convened.regulars, *convened.substitutes)}
-    people = [p for p in accounts_queries.people(session) if p.id not in seated]
+    people = [p for p in accounts_queries.list_people(session) if p.id not in seated]
     form = InviteesForm.of(people, chosen)
     if form.run_on_submit(planning.set_invitees, meeting=meeting):
         return flash_and_redirect("Listan över kallade är sparad.", "meetings.workspace", day=day)
@@ -161,7 +161,7 @@ def invitees(day: date) -> ViewResponse:
         meeting=meeting,
         convened=convened,
         people=sorted(people, key=lambda p: p.id not in chosen),
-        assignments=organisation_queries.assignments(session, meeting.day),
+        assignments=organisation_queries.describe_assignments(session, meeting.day),
     )
 
 

@@ -42,7 +42,7 @@ _COLUMNS = ("Ledamöter", "Ersättare", "Övriga kallade")  # the fourth is not 
 def foreseen(meeting: Meeting, convened: Convened, rows: Sequence[ReplyRow]) -> Forecast:
     """Forecast the quorum from the current replies (rule F13/K11)."""
     board = meeting.body.kind is BodyKind.BOARD
-    seats = organisation_queries.charter(db.session()).board_seats if board else 0
+    seats = organisation_queries.get_charter(db.session()).board_seats if board else 0
     return forecast(called_by_column(convened, rows), seats)
 
 
@@ -155,7 +155,7 @@ def way_to_answer(meeting: Meeting, person_id: int) -> list[PanelLink]:
         return []
     if not may_answer(meeting.state, meeting.held_on, clock.today()):
         return []
-    email = accounts.person_entity(db.session(), person_id).email
+    email = accounts.get_person_entity(db.session(), person_id).email
     href = url_for("meetings.reply", token=replying.seal_token(meeting, person_id, email))
     if own.answer is None:
         return [PanelLink("Svara om du kommer", href)]

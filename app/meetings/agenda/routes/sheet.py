@@ -75,7 +75,7 @@ def render_sheet(
         stored = item_queries.item(session, meeting_id=meeting.id, item_id=open_item.id)
         item_form = item_form or build_item_form(stored, formdata=None)
     under = is_under_other_questions()
-    charter = organisation_queries.charter(session)
+    charter = organisation_queries.get_charter(session)
     added_ids = request.args.getlist("nya", type=int)
     offers: dict[int, list[domain.AnnexOffer]] = {}
     for offer in services.list_offers(session, meeting, items):
@@ -125,7 +125,7 @@ def _load_details(session: Session, item: AgendaItem) -> dict[str, Any]:
         "authors": [name for person_id, name in names.items() if person_id in author_ids],
         "notified": queries.matters_of_item(session, item.id),
         "entries": item_queries.item_events(session, item),
-        "beside": register.beside(session, item.case_id, require_actor()),
+        "beside": register.load_sidebar(session, item.case_id, require_actor()),
     }
 
 
@@ -133,7 +133,7 @@ def _list_checks(session: Session, whole: MeetingWhole) -> list[PanelLack]:
     """Return the lines of "Innan du skickar"; the final review has the details."""
     meeting = whole.meeting
     is_unsent = meeting.state in domain.UNSENT
-    days = organisation_queries.charter(session).summons_days if is_unsent else None
+    days = organisation_queries.get_charter(session).summons_days if is_unsent else None
     facts = parts.facts_of(whole, days)
     if journey.awaits_record(meeting.state, meeting.hours.last_day, facts.today):
         return parts.put_right(meeting, journey.lacks(facts))

@@ -87,7 +87,7 @@ def _opened(row: RecipientRow) -> Marked:
 
 def reminder(meeting: Meeting) -> dict[str, Any]:
     """Return whether a reminder is wanted, and on which day it is sent."""
-    days = organisation_queries.charter(db.session()).summons_reminder_days
+    days = organisation_queries.get_charter(db.session()).summons_reminder_days
     return {
         "wanted": meeting.remind_unopened,
         "day": meeting.day - timedelta(days=days),
@@ -167,7 +167,7 @@ def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     before = queries.last_document(session, meeting.id)
     context = papers.summons_context(session, meeting, before)
     changed = before is None or bool(context["andringar"])
-    days = organisation_queries.charter(session).summons_days
+    days = organisation_queries.get_charter(session).summons_days
     whole = sending.meeting_whole(session, meeting)
     form.version.data = editing.content_version(context)
     if not form.is_submitted():
@@ -213,7 +213,7 @@ def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         in_annexes=in_annexes,
         no_login=[one.name for one in no_login],
         linked=bool(linked),
-        offers_links=not organisation_queries.charter(session).papers_by_link
+        offers_links=not organisation_queries.get_charter(session).papers_by_link
         and require_actor().may(MANAGE_ASSOCIATION),
         no_packet=no_packet and format_error(no_packet),
         rows=rows,

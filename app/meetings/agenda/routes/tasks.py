@@ -8,7 +8,7 @@ from flask import url_for
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation.domain import BodyKind, in_text
+from app.association.organisation.domain import BodyKind, format_mid_sentence
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Task
@@ -28,7 +28,7 @@ def summons_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """List the office's tasks for summonses that are due, late or need revising (rule SUM)."""
     if not actor.may(PLAN_MEETINGS):
         return []
-    days = organisation_queries.charter(session).summons_days
+    days = organisation_queries.get_charter(session).summons_days
     until = today + AHEAD + timedelta(days=days)
     found = []
     for row in meetings_to_summon(session, until):
@@ -102,12 +102,12 @@ def _short(session: Session, rows: list[AheadRow], today: date) -> Iterator[Task
     for _, found in groupby(rows, key=lambda row: row.meeting_id):
         asked = list(found)
         held_on, body_id = asked[0].held_on, asked[0].body_id
-        seats = organisation_queries.seats_at(session, body_id=body_id, day=held_on)
+        seats = organisation_queries.list_seats_on(session, body_id=body_id, day=held_on)
         own = asked[0].body_kind is BodyKind.BOARD
-        least = organisation_queries.charter(session).board_seats if own else 0
+        least = organisation_queries.get_charter(session).board_seats if own else 0
         foreseen = replying.forecast(called_by_seats(seats, asked), least)
         if replying.worries(foreseen, held_on, today):
-            body = in_text(asked[0].body_name)
+            body = format_mid_sentence(asked[0].body_name)
             yield Task(
                 text=f"Se till att {body} blir beslutsför {ui.short_date(held_on)}",
                 href=url_for("meetings.replies", day=held_on),

@@ -48,7 +48,7 @@ def _called(session: Session, meeting: Meeting, actor: Actor) -> ViewResponse:
         meeting=meeting,
         own=[*own, *replying.way_to_answer(meeting, actor.person_id)],
         papers=by_link.own_link(session, meeting, actor),
-        term=organisation_queries.term_words(session, actor.person_id, clock.today()),
+        term=organisation_queries.describe_term_gap(session, actor.person_id, clock.today()),
     )
 
 
@@ -67,7 +67,7 @@ def workspace(day: date) -> ViewResponse:
     reads = actor.may(READ_AGENDA, meeting)
     whole = sending.meeting_whole(session, meeting, written=office)
     days = (
-        organisation_queries.charter(session).summons_days
+        organisation_queries.get_charter(session).summons_days
         if meeting.state in domain.UNSENT
         else None
     )

@@ -75,7 +75,7 @@ def _follow(
 def _add_previous(session: Session, actor: Actor | None, meeting: models.Meeting, now: str) -> None:
     """Add the item on the previous minutes to what was a committee's first meeting."""
     items = item_queries.items(session, meeting.id)
-    charter = organisation_queries.charter(session)
+    charter = organisation_queries.get_charter(session)
     fixed = agenda.standing_items(charter.fixed_items, now)
     place = next(
         (n for n, x in enumerate(fixed) if x.standing is domain.StandingPart.PREVIOUS_MINUTES), None
@@ -179,7 +179,7 @@ def add_standing_items(session: Session, meeting: models.Meeting) -> None:
     A committee's first meeting gets no item on the previous minutes. The board always does, since
     it met before it had Klubba.
     """
-    charter = organisation_queries.charter(session)
+    charter = organisation_queries.get_charter(session)
     before = previous(session, meeting.body_id)[meeting]
     fixed_items = agenda.standing_items(charter.fixed_items, before)
     if not before and meeting.body.kind is not BodyKind.BOARD:
@@ -263,7 +263,7 @@ def _clauses(texts: Iterable[str]) -> list[models.ProposalClause]:
 
 def find_new_position(session: Session, headings: Sequence[str], *, subordinate: bool) -> int:
     """Return the index that a new item gets among items with these headings."""
-    charter = organisation_queries.charter(session)
+    charter = organisation_queries.get_charter(session)
     closing = [line.strip() for line in charter.closing_items.splitlines()]
     return len(headings) if subordinate else agenda.place_of_new(headings, closing)
 

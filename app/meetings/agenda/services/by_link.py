@@ -49,7 +49,7 @@ def links(session: Session, meeting: Meeting) -> dict[int, str]:
 
 
 def _link(session: Session, meeting: Meeting, person_id: int) -> str:
-    email = accounts.person_entity(session, person_id).email
+    email = accounts.get_person_entity(session, person_id).email
     token = tokens.seal(key_for(meeting, person_id), email)
     return absolute_url(PATH.format(meeting_id=meeting.id, token=token))
 
@@ -62,7 +62,7 @@ def own_link(session: Session, meeting: Meeting, actor: Actor) -> str | None:
 
 
 def turn_on_links(session: Session, *, actor: Actor | None) -> None:
-    charter = replace(organisation_queries.charter(session), papers_by_link=True)
+    charter = replace(organisation_queries.get_charter(session), papers_by_link=True)
     change_settings(session, actor=actor, charter=charter)
 
 

@@ -39,7 +39,7 @@ def add_headings(
     queries.lock_meeting(session, meeting.id)
     agenda.open_agenda(session, actor, meeting)
     present = [item.heading for item in item_queries.items(session, meeting.id)]
-    fixed = organisation_queries.charter(session).fixed_items.casefold().splitlines()
+    fixed = organisation_queries.get_charter(session).fixed_items.casefold().splitlines()
     taken = {heading.casefold() for heading in present} & {*map(str.strip, fixed)}
     cleaned = [clean_heading(heading) for heading in headings]
     new = [heading for heading in cleaned if heading.casefold() not in taken]

@@ -103,7 +103,7 @@ def _store(
     newest: Summons | None,
     file: FileVersion | None,
 ) -> Summons:
-    days = organisation_queries.charter(session).summons_days
+    days = organisation_queries.get_charter(session).summons_days
     summons = Summons(
         meeting_id=meeting.id,
         version=newest.version + 1 if newest else 1,

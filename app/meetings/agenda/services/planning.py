@@ -9,7 +9,7 @@ from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation_queries
-from app.association.organisation.domain import whose
+from app.association.organisation.domain import format_genitive
 from app.association.register import services as register
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.days import MeetingDate
@@ -55,7 +55,7 @@ def create_meeting(
         DomainError: on ``held_on``, ``ends_at``, ``ends_on``, ``place`` or ``digital_link``.
     """
     wanted = _checked(session, body_id, values)
-    body = organisation_queries.body(session, body_id)
+    body = organisation_queries.get_body(session, body_id)
     day = queries.free_occasion(session, body, values["held_on"])
     heading = _case_heading(body.name, day)
     case = register.open_case(session, actor=actor, heading=heading)
@@ -81,7 +81,7 @@ def create_meeting(
 
 def _case_heading(body_name: str, day: MeetingDate) -> str:
     """Return what the meeting's case is called: "Styrelsens sammanträde 2017-02-24"."""
-    return f"{whose(body_name)} sammanträde {day.text}"
+    return f"{format_genitive(body_name)} sammanträde {day.text}"
 
 
 def _checked(
@@ -115,7 +115,7 @@ def check_free(session: Session, *, body_id: int, hours: Hours, own_id: int | No
 def _call_the_office(session: Session, meeting: Meeting) -> None:
     """Invite the director, and let the administrators have the summons for information."""
     parts: dict[int, InviteePart] = {}
-    for seat in organisation_queries.office_at(session, meeting.held_on):
+    for seat in organisation_queries.list_office_seats(session, meeting.held_on):
         part = InviteePart.OTHER if seat.role is Role.DIRECTOR else InviteePart.FOR_INFORMATION
         parts.setdefault(seat.person_id, part)
     session.add_all(Invitee(meeting_id=meeting.id, person_id=n, part=parts[n]) for n in parts)

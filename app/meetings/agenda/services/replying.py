@@ -157,7 +157,9 @@ def _settle(
 ) -> None:
     """Ask and release substitutes according to the replies, and notify them (rule SUB)."""
     rows = reply_rows(session, meeting.id)
-    seats = organisation_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
+    seats = organisation_queries.list_seats_on(
+        session, body_id=meeting.body_id, day=meeting.held_on
+    )
     called = called_by_seats(seats, rows)
     found = replying.shift(called)
     regulars = {one.person_id for one in called if one.regular}
@@ -169,7 +171,7 @@ def _settle(
         if substitute in substitutes and row.answer is not ReplyAnswer.ABSENT:
             post.release(
                 row,
-                accounts_queries.person_entity(session, regular).name,
+                accounts_queries.get_person_entity(session, regular).name,
                 comes=regular in regulars,
             )
         row.serves_for_id = None
@@ -248,7 +250,10 @@ def reply_behind(session: Session, *, token: str, address: str) -> Reply:
             address (20 in a quarter of an hour).
     """
     since = clock.now() - FAILURE_WINDOW
-    if len(accounts_queries.failures(session, _key(address), since=since)) >= FAILURES_PER_ADDRESS:
+    if (
+        len(accounts_queries.list_failure_times(session, _key(address), since=since))
+        >= FAILURES_PER_ADDRESS
+    ):
         raise DomainError("reply.too_many")
     key = tokens.get_key(token)
     found = reply_with(session, token_hash=hash_token(key)) or _before_the_move(session, key)
@@ -273,7 +278,7 @@ def _before_the_move(session: Session, token: str) -> Reply | None:
 
 def count_unknown(session: Session, address: str) -> None:
     """Count a failed attempt with an unknown reply link against a network address."""
-    strong.count_failure(session, {_key(address): FAILURES_PER_ADDRESS})
+    strong.record_failure(session, {_key(address): FAILURES_PER_ADDRESS})
 
 
 def _key(address: str) -> str:

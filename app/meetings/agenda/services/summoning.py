@@ -219,7 +219,7 @@ def _stays_inside(
 
 def _check_late(session: Session, meeting: Meeting, *, accepted: bool) -> bool:
     """Return whether the summons is late; refuse unless that is accepted (rule SUM)."""
-    days = organisation_queries.charter(session).summons_days
+    days = organisation_queries.get_charter(session).summons_days
     late = domain.summons_is_late(meeting.held_on, clock.today(), days)
     if late and not accepted:
         last_day = domain.last_summons_day(meeting.held_on, days).isoformat()
@@ -431,7 +431,7 @@ def remind_unopened(session: Session) -> None:
     if clock.local_now().hour < MORNING:
         return
     today = clock.today()
-    days = organisation_queries.charter(session).summons_reminder_days
+    days = organisation_queries.get_charter(session).summons_reminder_days
     tomorrow, last = today + timedelta(days=1), today + timedelta(days=days)
     for meeting in sending.to_remind(session, first=tomorrow, last=last):
         _remind(session, meeting)

@@ -10,7 +10,7 @@ from base64 import urlsafe_b64encode
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.accounts.domain import fold_email
+from app.association.accounts.domain import normalize_email
 from app.kernel.core.settings import settings
 from app.meetings.agenda.queries.addresses import list_addressees
 
@@ -26,7 +26,7 @@ def sign(text: str) -> str:
 
 def seal(key: str, email: str) -> str:
     """Bind a link key to an e-mail address, and return the complete token."""
-    return key + _SEPARATOR + sign(f"address:{key}:{fold_email(email)}")[:_SEAL_LENGTH]
+    return key + _SEPARATOR + sign(f"address:{key}:{normalize_email(email)}")[:_SEAL_LENGTH]
 
 
 def get_key(token: str) -> str:
@@ -35,7 +35,7 @@ def get_key(token: str) -> str:
 
 def fits_address(session: Session, token: str, *, meeting_id: int, person_id: int) -> bool:
     """Return whether a token with this person's key is valid for their current address."""
-    expected = seal(get_key(token), accounts.person_entity(session, person_id).email)
+    expected = seal(get_key(token), accounts.get_person_entity(session, person_id).email)
     if hmac.compare_digest(expected.encode(), token.encode()):
         return True
     addressee = list_addressees(session, meeting_id).get(person_id)

@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from fractions import Fraction
 from math import ceil
 
-from app.association.organisation.domain import spoken
+from app.association.organisation.domain import strip_abbreviation
 from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.minutes.domain import options
 from app.meetings.minutes.domain.facts import BallotFacts, MinutesFacts, about
@@ -103,7 +103,7 @@ def _question(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Result:
     told += _qualified(facts, place, ballot, need, reached=bool(passed))
     told += _cast(ballot) if tie else []
     if winner:
-        told.append(f"{spoken(facts.body_name)} har därmed beslutat {won.decided}.")
+        told.append(f"{strip_abbreviation(facts.body_name)} har därmed beslutat {won.decided}.")
     return Result(yes, no, abstains, passed, tie, winner, " ".join(told))
 
 

@@ -397,7 +397,7 @@ class MinutesFacts:
     @property
     def pattern(self) -> str:
         """The format of this body's § numbers for the year (rule NUM)."""
-        return self.charter.pattern_of(self.body_id, self.held_on.year)
+        return self.charter.get_paragraph_pattern(self.body_id, self.held_on.year)
 
     def span_of(self, first: int, last: int) -> str:
         """Return "§§ 61–70" or "§ 63" for the places from first to last."""

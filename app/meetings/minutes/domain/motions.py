@@ -7,7 +7,7 @@ withdrawn motion is stored but never printed.
 from collections.abc import Collection, Iterable, Sequence
 from datetime import date
 
-from app.association.organisation.domain import in_text
+from app.association.organisation.domain import format_mid_sentence
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import format_day, join_words
 from app.meetings.minutes.domain import endings
@@ -162,7 +162,7 @@ def owner(name: str) -> str:
 
 def body_words(facts: MinutesFacts) -> str:
     """Return the body's name as in running text: "styrelsen", "LSG"."""
-    return in_text(facts.body_name)
+    return format_mid_sentence(facts.body_name)
 
 
 def election_clause(

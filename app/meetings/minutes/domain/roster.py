@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from app.association.organisation.domain import spoken
+from app.association.organisation.domain import strip_abbreviation
 from app.kernel.text.swedish import join_words
 from app.meetings.minutes.domain import sentences, terms
 from app.meetings.minutes.domain.facts import MinutesFacts, about
@@ -272,13 +272,16 @@ def _group_sentence(facts: MinutesFacts, group: Sequence[Told]) -> str:
     names = join_words([person.name for person in people])
     raised = _raised(facts, names, change)
     if change.ruling is Ruling.NOT_RECUSED:
-        return f"{raised}. {spoken(facts.body_name)} finner att jäv inte föreligger."
+        return f"{raised}. {strip_abbreviation(facts.body_name)} finner att jäv inte föreligger."
     leaves = f"lämnar sammanträdet under handläggningen{_of(facts, change)}."
     if change.question:
         leaves = "lämnar sammanträdet medan frågan handläggs."
     itself = facts.attendee(change.raised_by_id) is None
     if change.ruling is Ruling.RECUSED:
-        text = f"{raised}. {spoken(facts.body_name)} finner att jäv föreligger. {names} {leaves}"
+        text = (
+            f"{raised}. {strip_abbreviation(facts.body_name)} finner att jäv föreligger. "
+            f"{names} {leaves}"
+        )
     elif itself:
         text = f"{raised} och {leaves}"
     else:

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from datetime import date, time
 
-from app.association.organisation.domain import spoken
+from app.association.organisation.domain import strip_abbreviation
 from app.kernel.text.swedish import format_day, format_time, join_words
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain import presence
@@ -85,7 +85,7 @@ def _vacant(facts: MinutesFacts, place: int) -> Iterator[str]:
     """At the first §, yield how many seats are vacant; they count in the quorum (F13/K11)."""
     if place == 1 and facts.table.vacant:
         are = "vakant" if facts.table.vacant == 1 else "vakanta"
-        seats = f"{spoken(facts.body_name)} har {facts.table.seats} platser"
+        seats = f"{strip_abbreviation(facts.body_name)} har {facts.table.seats} platser"
         yield f"{seats}, varav {_number(facts.table.vacant)} är {are}."
 
 
@@ -190,7 +190,8 @@ def _no_quorum(facts: MinutesFacts, place: int) -> Iterator[str]:
         quorum = facts.table.quorum(place, question)
         if not quorum.reached:
             yield (
-                f"{spoken(facts.body_name)} är inte beslutsför{about(question) or ' i ärendet'}: "
+                f"{strip_abbreviation(facts.body_name)} är inte "
+                f"beslutsför{about(question) or ' i ärendet'}: "
                 f"{quorum.serving} av {quorum.seats} platser är besatta."
             )
 

@@ -7,7 +7,7 @@ from datetime import date
 from enum import StrEnum
 from typing import Any
 
-from app.association.organisation.domain import filled
+from app.association.organisation.domain import fill_pattern
 from app.kernel.core.hooks import PanelLink
 from app.meetings.agenda.domain import MeetingState
 
@@ -274,7 +274,7 @@ def series_of(body_id: int, year: int) -> str:
 
 def label(pattern: str, number: int, year: int) -> str:
     """Format a § number by the body's pattern: "§ 57", "§ 57/2016" or "Nvsf 57"."""
-    return filled(pattern, str(number), year)
+    return fill_pattern(pattern, str(number), year)
 
 
 def anchor(name: str) -> str:
@@ -286,7 +286,7 @@ def span_label(pattern: str, first: int, last: int, year: int) -> str:
     """Return "§§ 57–70" (or "§§ 57–70/2016", "Nvsf 57–70"); one alone is its label."""
     if first == last:
         return label(pattern, first, year)
-    return _plural(filled(pattern, f"{first}–{last}", year))
+    return _plural(fill_pattern(pattern, f"{first}–{last}", year))
 
 
 def runs(numbers: Iterable[int]) -> list[Run]:
@@ -307,7 +307,7 @@ def runs_label(pattern: str, found: Sequence[Run], year: int) -> str:
     if len(found) == 1:
         return span_label(pattern, *found[0], year)
     parts = [str(a) if a == b else f"{a}–{b}" for a, b in found]
-    return _plural(filled(pattern, ", ".join(parts), year))
+    return _plural(fill_pattern(pattern, ", ".join(parts), year))
 
 
 def numbers_in(pattern: str, text: str, year: int) -> set[int]:
@@ -315,7 +315,7 @@ def numbers_in(pattern: str, text: str, year: int) -> set[int]:
 
     Works also when the pattern has been changed since.
     """
-    before, after = filled(pattern, "\n", year).split("\n")
+    before, after = fill_pattern(pattern, "\n", year).split("\n")
     singular = text[len(_SIGN) :] if text.startswith(_SIGN * 2) else text
     found: set[int] = set()
     for first, last in _RUN.findall(singular.removeprefix(before).removesuffix(after)):

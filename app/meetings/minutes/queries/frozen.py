@@ -110,7 +110,7 @@ def attestation(session: Session, meeting_id: int) -> AttestationDates:
     """Return when the meeting's signers are reminded, and the last day (rule K7)."""
     minutes = select(over_on()).outerjoin_from(Meeting, Minutes, Minutes.meeting_id == Meeting.id)
     day = session.scalars(minutes.where(Meeting.id == meeting_id)).one()
-    return attestation_dates(day, organisation.charter(session))
+    return attestation_dates(day, organisation.get_charter(session))
 
 
 def _given() -> ColumnElement[bool]:

@@ -234,8 +234,10 @@ def read_alone(session: Session, row: models.Paragraph) -> facts.MinutesFacts | 
 
 
 def _load_charter(session: Session, meeting: Meeting) -> Charter:
-    charter = organisation_queries.charter(session)
-    return charter if meeting.body.kind is BodyKind.BOARD else charter.spoken_by(meeting.body.name)
+    charter = organisation_queries.get_charter(session)
+    return (
+        charter if meeting.body.kind is BodyKind.BOARD else charter.adapt_to_body(meeting.body.name)
+    )
 
 
 def _build_minutes(
@@ -353,7 +355,7 @@ def _paragraphs(
     frozen = immediate_facts(session, meeting.id) if any(row.at_once for row in paragraphs) else {}
     numbers = _numbers(session, series, [row.number for row in paragraphs])
     on_agenda = _agenda_numbers(session, meeting.id, [row.agenda_position for row in rows])
-    pattern = charter.pattern_of(meeting.body_id, meeting.held_on.year)
+    pattern = charter.get_paragraph_pattern(meeting.body_id, meeting.held_on.year)
     return tuple(
         db.from_row(
             facts.ParagraphFacts,

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from flask import flash, render_template, request, url_for
 
 from app.association.accounts import queries as accounts_queries
-from app.association.organisation.queries import seats_at
+from app.association.organisation.queries import list_seats_on
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
@@ -73,7 +73,7 @@ def _roster_page(meeting: Meeting, facts: MinutesFacts, form: forms.RosterForm) 
         ("Ersättare", [p for p in facts.attendees if p.substitute]),
         ("Övriga", [p for p in facts.attendees if not p.seated and not p.substitute]),
     )
-    seats = seats_at(db.session(), body_id=facts.body_id, day=facts.held_on)
+    seats = list_seats_on(db.session(), body_id=facts.body_id, day=facts.held_on)
     duties = (("Ordförande", facts.chair), ("Sekreterare", facts.secretary))
     return form.render(
         "meetings/minutes/attendance.html",
@@ -194,7 +194,7 @@ def close_meeting(day: date) -> ViewResponse:
 def add_person(day: date) -> ViewResponse:
     """Put somebody from outside the board on the roster."""
     meeting, facts = routes.opened(day)
-    form = forms.GuestForm.of(facts, accounts_queries.people(db.session()))
+    form = forms.GuestForm.of(facts, accounts_queries.list_people(db.session()))
     asked = facts.paragraph(request.args.get("paragraf", type=int) or 0)
     if asked is not None and not form.is_submitted():
         form.from_paragraph.data = asked.id

@@ -179,7 +179,7 @@ def gone(meeting: Meeting, form: ParagraphForm) -> ViewResponse:
 def _page(
     meeting: Meeting, facts: MinutesFacts, paragraph: ParagraphFacts, form: ParagraphForm
 ) -> ViewResponse:
-    beside = register.beside(db.session(), paragraph.case_id, require_actor())
+    beside = register.load_sidebar(db.session(), paragraph.case_id, require_actor())
     return render_sheet(
         _TEMPLATE,
         form,

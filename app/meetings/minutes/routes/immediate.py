@@ -99,7 +99,9 @@ def signing_people(version: MinutesVersion) -> list[dict[str, str]]:
 def immediate_tasks(row: WaitingRow, actor: Actor, charter: Charter) -> list[Task]:
     """Return the user's task, if any, for a missing signature on a single § (rule IMM)."""
     name = label(
-        charter.pattern_of(row.body_id, row.held_on.year), row.number or 0, row.held_on.year
+        charter.get_paragraph_pattern(row.body_id, row.held_on.year),
+        row.number or 0,
+        row.held_on.year,
     )
     what = f"{name} från den {long_date(row.held_on)}"
     href = url_for("signing.attestation", day=row.held_on, number=row.number)

@@ -108,7 +108,9 @@ def _lacks(session: Session, meeting: Meeting, rows: Sequence[SigningRow]) -> li
     waiting = [row for row in rows if not row.signed]
     if not waiting:
         return []
-    late = attestation_dates(waiting[0].over_on, organisation.charter(session)).late(clock.today())
+    late = attestation_dates(waiting[0].over_on, organisation.get_charter(session)).late(
+        clock.today()
+    )
     href = url_for("signing.attestation", day=meeting.day)
     kind = "late" if late else "warning"
     return [PanelLack(f"{row.name} har inte justerat", href, kind) for row in waiting]
@@ -130,7 +132,7 @@ def minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     rows = waiting_signatures(session)
     office = actor.may(policies.FREEZE_MINUTES)
     days = writing.unfinished(session, None if office else actor.person_id)
-    charter = organisation.charter(session) if rows or days else Charter()
+    charter = organisation.get_charter(session) if rows or days else Charter()
     found = [_write(day, attestation_dates(over, charter)) for day, over in days.items()]
     for row in rows:
         dates = attestation_dates(row.over_on, charter)
@@ -199,7 +201,7 @@ def treatment_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     ]
     if not rows:
         return CasePanel()
-    charter = organisation.charter(session)
+    charter = organisation.get_charter(session)
     immediate = _immediate(session, rows, actor)
     met = any(row.meeting.state in _HELD for row in rows)
     heading = "Behandlat vid" if met else "Tas upp vid"
@@ -237,7 +239,7 @@ def _link(
     by_itself = (meeting.id, number) in immediate
     if number and (read or by_itself):
         year = meeting.day.year
-        name = label(charter.pattern_of(meeting.body_id, year), number, year)
+        name = label(charter.get_paragraph_pattern(meeting.body_id, year), number, year)
         text = f"{text}, {name}"
         href = url_for("minutes.read", day=meeting.day, _anchor=anchor(name))
     if by_itself:

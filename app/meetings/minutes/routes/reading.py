@@ -151,7 +151,9 @@ def decisions(year: int) -> ViewResponse:
         number=len(rows) + len(before),
         several=len({row.body_id for row in rows} | {row.body_id for row in before}) > 1,
         register=whole,
-        rows=_listed(rows, before, [*filter(may, missing)], organisation.charter(session), year),
+        rows=_listed(
+            rows, before, [*filter(may, missing)], organisation.get_charter(session), year
+        ),
     )
 
 
@@ -178,7 +180,7 @@ def _listed(
     minutes = {day: url_for("minutes.read", day=day) for day in {row.held_on for row in rows}}
     places = []
     for row in rows:
-        name = label(charter.pattern_of(row.body_id, year), row.number, row.held_on.year)
+        name = label(charter.get_paragraph_pattern(row.body_id, year), row.number, row.held_on.year)
         href = f"{minutes[row.held_on]}#{terms.anchor(name)}"
         if row.immediate:
             href = url_for("minutes.immediate", day=row.held_on, number=row.number)
@@ -190,7 +192,9 @@ def _listed(
         listed = _Listed(f"§ {one.number}", one, href, [*map(shorten, one.clauses)])
         places.append(((one.body_id, one.number), listed))
     for gap in gaps([place for place, _ in places], missing):
-        name = terms.span_label(charter.pattern_of(gap.body_id, year), gap.first, gap.last, year)
+        name = terms.span_label(
+            charter.get_paragraph_pattern(gap.body_id, year), gap.first, gap.last, year
+        )
         places.append(((gap.body_id, gap.first), _Listed(name, reason=gap.reason)))
     return [listed for _, listed in sorted(places, key=itemgetter(0))]
 

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
-from app.association.accounts.queries import former_names
+from app.association.accounts.queries import map_former_names
 from app.association.organisation import queries as organisation
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -83,7 +83,7 @@ def _compared(
             kept |= {name: signed[name] for name in ("forslag", "forslag_inledning")}
         now["paragrafer"][one.place - 1] |= kept
         if differences(version.data, now, one.place):
-            as_then = named(facts, former_names(session, version.frozen_at))
+            as_then = named(facts, map_former_names(session, version.frozen_at))
             then: dict[str, Any] = documents.minutes_context(as_then, head)
             then["paragrafer"][one.place - 1] |= kept
             now["paragrafer"][one.place - 1] = then["paragrafer"][one.place - 1]

@@ -181,7 +181,7 @@ def add_person(
     if capacity not in OUTSIDE:
         raise DomainError("attendance.only_outsiders", field="capacity")
     if person_id is not None:
-        person = accounts_queries.person_entity(session, person_id)
+        person = accounts_queries.get_person_entity(session, person_id)
     elif family_name.strip():
         facts = accounts.PersonFacts(
             given_name=given_name.strip(),

@@ -316,7 +316,9 @@ def extract_data(
     context = extract_context(
         frozen,
         numbers=sorted(set(numbers)),
-        pattern=organisation.charter(session).pattern_of(held.body_id, held.held_on.year),
+        pattern=organisation.get_charter(session).get_paragraph_pattern(
+            held.body_id, held.held_on.year
+        ),
         year=held.held_on.year,
         attested=days,
         posted=" ".join(filter(None, notice_sentence(session, version.id))),

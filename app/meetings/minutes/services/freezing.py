@@ -94,7 +94,7 @@ def to_freeze_first(session: Session, facts: MinutesFacts) -> list[Problem]:
 
 def without_seat(session: Session, facts: MinutesFacts) -> list[Problem]:
     """Return warnings for attendees whose seat has been ended since the opening (rule F11)."""
-    seats = organisation.seats_at(session, body_id=facts.body_id, day=facts.held_on)
+    seats = organisation.list_seats_on(session, body_id=facts.body_id, day=facts.held_on)
     return list(attending.unseated(facts, {seat.person_id for seat in seats}))
 
 
@@ -307,15 +307,15 @@ def render_minutes(session: Session, day: date, _paragraph: int | None) -> files
 
 def paragraph_series(session: Session, year: int) -> list[NumberSeries]:
     """Return the series of §§ of every body that exists in a year (rule NUM)."""
-    charter = organisation.charter(session)
+    charter = organisation.get_charter(session)
     return [
         NumberSeries(
             counter_name(series_of(body.id, year)),
             Numbered.PARAGRAPHS,
             f"Nästa § för {body.name}",
-            partial(label, charter.pattern_of(body.id, year), year=year),
+            partial(label, charter.get_paragraph_pattern(body.id, year), year=year),
         )
-        for body in organisation.bodies(session, date(year, 1, 1))
+        for body in organisation.list_bodies(session, date(year, 1, 1))
     ]
 
 

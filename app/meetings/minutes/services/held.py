@@ -25,14 +25,16 @@ if TYPE_CHECKING:
 def find_obstacle(session: Session, meeting: Meeting) -> DomainError | None:
     if meeting.hours.begins > clock.now():
         return DomainError("meeting.not_held_yet")
-    if not organisation_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on):
+    if not organisation_queries.list_seats_on(
+        session, body_id=meeting.body_id, day=meeting.held_on
+    ):
         return DomainError("meeting.no_members_that_day", day=meeting.held_on.isoformat())
     return None
 
 
 def find_first_seats(session: Session, meeting: Meeting) -> list[organisation_queries.SeatRow]:
     """Return the seats that begin first, when all the body's seats begin after the meeting."""
-    seats = organisation_queries.seats_in(session, body_id=meeting.body_id)
+    seats = organisation_queries.list_body_seats(session, body_id=meeting.body_id)
     first_day = min((seat.valid_from for seat in seats), default=meeting.held_on)
     return [seat for seat in seats if seat.valid_from == first_day > meeting.held_on]
 

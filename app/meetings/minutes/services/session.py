@@ -76,12 +76,14 @@ def begin_minutes(session: Session, meeting: Meeting, opened_at: time | None) ->
 def _roster(session: Session, meeting: Meeting) -> list[Attendance]:
     """Return the body's seats, the office and the invited, each person once."""
     found: dict[int, Attendance] = {}
-    seats = organisation_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
+    seats = organisation_queries.list_seats_on(
+        session, body_id=meeting.body_id, day=meeting.held_on
+    )
     for seat in seats:
         found.setdefault(seat.person_id, _seated(seat))
-    office = organisation_queries.office_at(session, meeting.held_on)
+    office = organisation_queries.list_office_seats(session, meeting.held_on)
     # The office's seats begin at set-up, which may be after a meeting that is recorded afterwards.
-    for seat in office or organisation_queries.office_at(session, clock.today()):
+    for seat in office or organisation_queries.list_office_seats(session, clock.today()):
         found.setdefault(seat.person_id, _official(seat))
     for person in writing.invited_guests(session, meeting.id):
         guest = Attendance(person_id=person.id, capacity=Capacity.GUEST, present=False)
@@ -120,7 +122,9 @@ def follow_seats(session: Session, *, actor: Actor | None, meeting: Meeting) -> 
         DomainError: ``attendance.still_serves``; ``minutes.not_open``.
     """
     writable(session, meeting)
-    seats = organisation_queries.seats_at(session, body_id=meeting.body_id, day=meeting.held_on)
+    seats = organisation_queries.list_seats_on(
+        session, body_id=meeting.body_id, day=meeting.held_on
+    )
     wanted = {seat.person_id: _seated(seat) for seat in reversed(seats)}
     rows = writing.attendances_of(session, meeting.id)
     served = [(row.id, row.replaces_id) for row in rows]

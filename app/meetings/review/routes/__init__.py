@@ -423,7 +423,7 @@ def review_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     if not actor.may(FREEZE_MINUTES):
         return []
     waiting = queries.waiting(session)
-    charter = organisation.charter(session) if waiting else Charter()
+    charter = organisation.get_charter(session) if waiting else Charter()
     due = {
         one.meeting_on: attestation_dates(one.over_on, charter)
         for one in waiting

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, cast
 
 from flask import flash, redirect, render_template, request, url_for
 
-from app.association.accounts.domain import local_target
+from app.association.accounts.domain import sanitize_redirect_url
 from app.association.accounts.services.send_check import check_before_send
 from app.kernel.core.actor import Actor, permission
 from app.kernel.core.errors import NotFound
@@ -80,7 +80,7 @@ def send_draft(day: date) -> ViewResponse:
         )
     elif names:
         flash(f"Utkastet är skickat till {join_words(names)}.", "success")
-    target = local_target(request.form.get("next"), url_for("review.draft", day=day))
+    target = sanitize_redirect_url(request.form.get("next"), url_for("review.draft", day=day))
     return cast("ViewResponse", redirect(target, 303))
 
 

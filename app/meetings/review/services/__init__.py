@@ -192,7 +192,7 @@ def _unlock(session: Session, actor: Actor, version: MinutesVersion, reason: str
 def _queue_to_office(
     session: Session, version: MinutesVersion, refusal: models.ReviewRefusal
 ) -> None:
-    office = organisation.office_at(session, clock.today())
+    office = organisation.list_office_seats(session, clock.today())
     for email, name in {row.email: row.name for row in office if row.email}.items():
         notifications.queue_sent_back(
             session, version, (name, email), signer=refusal.name, reason=refusal.reason
@@ -233,7 +233,7 @@ def remind(session: Session) -> None:
     """
     if clock.local_now().hour < MORNING:
         return
-    charter, today = organisation.charter(session), clock.today()
+    charter, today = organisation.get_charter(session), clock.today()
     for signer in queries.waiting(session):
         if to_remind(signer, attestation_dates(signer.over_on, charter), today):
             _remind(session, signer, today)

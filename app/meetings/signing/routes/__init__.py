@@ -206,7 +206,7 @@ def _own(version: MinutesVersion, refused: Form | None) -> dict[str, Any]:
     session, actor = db.session(), require_actor()
     if not version.waits_for(actor.person_id):
         return {"sign": None}
-    has = accounts.second_factors(session, actor.user_id)
+    has = accounts.load_second_factors(session, actor.user_id)
     form: ApproveForm | FirstApproveForm
     if has.can_sign:
         form = ApproveForm.submitted_or_blank(refused)

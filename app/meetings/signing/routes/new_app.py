@@ -12,7 +12,7 @@ _KEY = "new-app"
 
 
 def offer_key() -> factors.AppKey:
-    return factors.describe_key(db.session(), offer_secret(), _get_login().email)
+    return factors.build_app_key(db.session(), offer_secret(), _get_login().email)
 
 
 def offer_secret() -> str:
@@ -22,8 +22,8 @@ def offer_secret() -> str:
     after the user has switched to the app.
     """
     if _KEY not in flask.session:
-        flask.session[_KEY] = strong.hidden(strong.new_secret())
-    return strong.shown(flask.session[_KEY])
+        flask.session[_KEY] = strong.encrypt_secret(strong.generate_secret())
+    return strong.decrypt_secret(flask.session[_KEY])
 
 
 def forget_secret() -> None:

@@ -225,7 +225,7 @@ class Upload:
 
     def _matched(self, wanted: domain.ToSign, found: list[Checked]) -> tuple[int, date]:
         """Find and validate a signer's one signature, and return their id and its date."""
-        own = [one for one in found if domain.same_person(wanted.name, one.name)]
+        own = [one for one in found if domain.matches_certified_name(wanted.name, one.name)]
         if len(own) != 1:
             raise self._no("missing_person", wanted=wanted.name)
         [checked] = own

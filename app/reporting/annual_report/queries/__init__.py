@@ -108,7 +108,7 @@ def in_state(session: Session, state: DocumentState) -> Sequence[YearDocument]:
 
 def regulars(session: Session, day: date) -> list[Signatory]:
     """Return the board's regulars on a day, the chair first (rule F22)."""
-    seats = organisation.seats_at(session, body_id=organisation.board(session).id, day=day)
+    seats = organisation.list_seats_on(session, body_id=organisation.get_board(session).id, day=day)
     held = sorted((one for one in seats if one.role in domain.REGULARS), key=_rank)
     return [
         Signatory(one.person_id, one.name, one.role_word, one.member_organisation or "")
@@ -309,7 +309,7 @@ def find_audit_report(document: YearDocument, file_id: int | None) -> AuditRepor
 
 def auditors(session: Session) -> list[organisation.SeatRow]:
     """Return today's auditors, each once."""
-    seats = organisation.all_seats_at(session, clock.today())
+    seats = organisation.list_all_seats_on(session, clock.today())
     return list({one.person_id: one for one in seats if one.role is Role.AUDITOR}.values())
 
 
@@ -328,7 +328,7 @@ def paragraph(session: Session, found: YearDocument) -> DecisionRecorded | None:
         record.case_id,
         record.id,
         record.dated,
-        organisation.board(session).id,
+        organisation.get_board(session).id,
         record.counterpart,
         found.paragraph_label,
         tuple(found.clauses),

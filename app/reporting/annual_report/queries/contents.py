@@ -52,15 +52,17 @@ def list_member_names(session: Session, year: int) -> tuple[str, ...]:
     last_day = date(year, 12, 31)
     return tuple(
         member.name
-        for member in organisation.members(session, last_day)
+        for member in organisation.list_members(session, last_day)
         if (member.joined_on or date.min) <= last_day
     )
 
 
 def build_board_table(session: Session, year: int) -> Table | None:
-    boards = (body for body in organisation.bodies(session) if body.kind is BodyKind.BOARD)
-    seats = [seat for body in boards for seat in organisation.seats_in(session, body_id=body.id)]
-    others = organisation.seats_outside_bodies(session)
+    boards = (body for body in organisation.list_bodies(session) if body.kind is BodyKind.BOARD)
+    seats = [
+        seat for body in boards for seat in organisation.list_body_seats(session, body_id=body.id)
+    ]
+    others = organisation.list_seats_outside_bodies(session)
     auditors = (seat for seat in others if seat.role is Role.AUDITOR)
     return board.build_board_table(year, map(_to_term, seats), map(_to_term, auditors))
 

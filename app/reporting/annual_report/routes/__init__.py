@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.register.domain import CasePanel, DecisionCited
-from app.association.register.services import places_of
+from app.association.register.services import map_decision_urls
 from app.documents.files.domain import DOCX
 from app.finance.statements.queries import part_years
 from app.funding.figures.domain.exhibits import tables_in
@@ -119,7 +119,9 @@ def index() -> ViewResponse:
             (now, PaperKind.ANNUAL),
             (now + 1, PaperKind.PLAN),
         ]
-        due += [(now, PaperKind.INTERIM)] if organisation.charter(session).interim_report else []
+        due += (
+            [(now, PaperKind.INTERIM)] if organisation.get_charter(session).interim_report else []
+        )
         rows = {key: {"state": "Inte påbörjad"} for key in due} | rows
     years: dict[int, list[dict[str, str]]] = {}
     for year, kind in sorted(rows, key=lambda key: (-key[0], list(PaperKind).index(key[1]))):
@@ -276,7 +278,7 @@ def _frozen(session: Session, found: YearDocument) -> dict[str, Any]:
         "letter_of": outbox.get_status,
         "changed": services.changed_since(session, found),
         "export": queries.sealed(session, found),
-        "decision_href": next(iter(places_of(session, actor, cited).values()), ""),
+        "decision_href": next(iter(map_decision_urls(session, actor, cited).values()), ""),
         "meeting": queries.meeting(session, found),
         "answers": queries.members_answers(session, found) if found.audit_id else [],
     }

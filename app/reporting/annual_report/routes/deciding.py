@@ -110,7 +110,7 @@ def sign(year: int, name: str) -> ViewResponse:
         me=me[0],
         attestation=queries.frozen_paper(found).attestation,
         changed=services.changed_since(session, found),
-        has=accounts.second_factors(session, actor.user_id),
+        has=accounts.load_second_factors(session, actor.user_id),
     )
 
 

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.association.register import services as register
 from app.association.register.domain import AgendaMatter, DecisionRecorded, MatterPaper
 from app.association.register.domain.rulings import MatterRuling, Verdict
-from app.association.reminders.services import queue_letter
+from app.association.reminders.services import queue_reminder_email
 from app.decisions.matters import services as matters
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
@@ -101,7 +101,7 @@ def _exchange(
         letter = notifications.build_new_version_notice(
             session, found, item.meeting.body_id, item.meeting.held_on
         )
-        queue_letter(session, letter, found)
+        queue_reminder_email(session, letter, found)
     papers = [(found.title, frozen.id, "")]
     add_stored(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)
 
@@ -211,6 +211,8 @@ def adopt(
         budget.adopt_by(session, actor=actor, budget_id=found.budget_id, decision=came)
     if found.kind is PaperKind.ANNUAL:
         board = queries.awaited(session, found)
-        queue_letter(session, notifications.build_signature_request(session, found, board), found)
+        queue_reminder_email(
+            session, notifications.build_signature_request(session, found, board), found
+        )
     else:
         signing.make_final(session, actor, found)

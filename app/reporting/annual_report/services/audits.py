@@ -5,7 +5,7 @@ from hashlib import sha256
 
 from sqlalchemy.orm import Session
 
-from app.association.reminders.services.arriving import arrived
+from app.association.reminders.services.arrivals import record_arrival
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.kernel.core import clock
@@ -69,7 +69,9 @@ def take_audit(
         advance(session, actor, document, DocumentEvent.AUDIT, sentence)
     else:
         note(session, actor, document, action, sentence)
-    arrived(session, actor=actor, text=f"{what} har kommit från {auditor}.", place=document.path)
+    record_arrival(
+        session, actor=actor, text=f"{what} har kommit från {auditor}.", path=document.path
+    )
 
 
 def _get_report(document: YearDocument, file_id: int) -> AuditReport:

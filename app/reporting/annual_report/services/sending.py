@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.association.organisation.services import name_of
+from app.association.organisation.services import get_association_name
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.documents.screening import services as screening
@@ -125,7 +125,7 @@ def _mail(
     queued = queue_rendered(
         session,
         email,
-        sender=name_of(session),
+        sender=get_association_name(session),
         address=to.address,
         subject_type=found.__tablename__,
         subject_id=found.id,

@@ -7,8 +7,8 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.services.strong import confirm_strongly
 from app.association.register import services as register
-from app.association.reminders.services import queue_letter
-from app.association.reminders.services.arriving import arrived
+from app.association.reminders.services import queue_reminder_email
+from app.association.reminders.services.arrivals import record_arrival
 from app.documents.files.services import describe_file_damage, validate_upload
 from app.documents.sealing import services as sealing
 from app.funding.figures.services import keep_as_word
@@ -113,7 +113,7 @@ def sign_on_paper(
         _add(found, who, SignatureAnswer.PAPER, actor.name, day, stored.id)
     note(session, actor, found, "signed_on_paper", f"registrerade underskrift på papper av {names}")
     notice = notifications.build_paper_signature_notice(session, found, chosen, day, actor.name)
-    queue_letter(session, notice, found)
+    queue_reminder_email(session, notice, found)
     _finish(session, actor, found)
 
 
@@ -170,7 +170,7 @@ def _finish(session: Session, actor: Actor | None, found: YearDocument) -> None:
         done_on=found.signed_on,
         reference=domain.decided_in(found.paragraph_label, db.or_404(found.adopted_on)),
     )
-    arrived(session, actor=actor, text=f"{found.title} är undertecknad.", place=found.path)
+    record_arrival(session, actor=actor, text=f"{found.title} är undertecknad.", path=found.path)
 
 
 def finish_after_ended_terms(session: Session) -> None:

@@ -7,7 +7,7 @@ from sqlalchemy import update
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
-from app.association.reminders.services import queue_letter
+from app.association.reminders.services import queue_reminder_email
 from app.finance.statements.queries import part_years
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -295,7 +295,7 @@ def begin_correction(
     session.add(made)
     sentence = f"började på en rättad version av den från {made.replaces}: {reason.strip()}"
     note(session, actor, made, "begun", sentence, reason=reason.strip())
-    queue_letter(
+    queue_reminder_email(
         session, notifications.build_correction_notice(old, queries.withdrawn(session, made)), old
     )
     if old.kind is PaperKind.ANNUAL and old.signed_on:

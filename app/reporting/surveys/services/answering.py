@@ -83,7 +83,7 @@ def _check(link: SurveyInvitation, counts: Counts) -> int:
 
 def _refuse_few(session: Session, survey: Survey, before: Counts, after: Counts) -> None:
     """Reject a change after closing that would reveal a small group (rules ANON, SMALL)."""
-    least = organisation.charter(session).smallest_answers
+    least = organisation.get_charter(session).smallest_answers
     if survey.state is SurveyState.CLOSED and counting.gives_away(before, after, least):
         raise DomainError("survey.few_late", least=least)
 
@@ -111,7 +111,7 @@ def leave_out_link(
         raise DomainError("survey.not_closed")
     if is_left_out == (link.left_out_on is not None):
         return
-    least = organisation.charter(session).smallest_answers
+    least = organisation.get_charter(session).smallest_answers
     if is_left_out and is_small(counting.sheets_in(_sum_counts(link)), least):
         raise DomainError("survey.few_in_link", least=least)
     link.left_out_on = clock.today() if is_left_out else None

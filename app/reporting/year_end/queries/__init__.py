@@ -67,7 +67,7 @@ def of_year(session: Session, year: int) -> Year:
             kind: Written(one.state, one.adopted_on, one.signed_on, one.audited_on, _denied(one))
             for kind, one in written.items()
         },
-        wants_interim=organisation.charter(session).interim_report,
+        wants_interim=organisation.get_charter(session).interim_report,
         has_budget=bool(budgets),
         budget_adopted_on=min((one.decided_on for one in budgets if one.decided_on), default=None),
         began_on=calendar.began(session),

@@ -76,7 +76,7 @@ def value(session: Session, name: str, year: int, key: str) -> exports.Value:
 def export(session: Session, name: str, year: int) -> Export:
     """Build a tool's page for a year. It is for the office only, and hides no small group."""
     tool, outcome = TOOLS[name], books.outcome(session, year)
-    members = organisation.members(session, date(year, 1, 1))
+    members = organisation.list_members(session, date(year, 1, 1))
     parties = {member_key(one.id): one.party_type for one in members}
     lacks, initiatives = list(_lacks_of_books(outcome)), []
     if INITIATIVE in tool.blocks:

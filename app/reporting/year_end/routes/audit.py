@@ -5,7 +5,7 @@ from datetime import date
 
 from flask import Blueprint, render_template
 
-from app.association.register.services import places_of
+from app.association.register.services import map_decision_urls
 from app.finance.books import queries as books
 from app.finance.books.domain import showing
 from app.finance.budget.queries import known_year
@@ -49,7 +49,7 @@ def show(year: int) -> ViewResponse:
     booked, payments = statements.booked(session, year), paid_in_or_for(session, year)
     ledger = Ledger.on(read_entries(session, [year]), None)
     cited = {grant.id: grant.decision_cited for one in payments for grant in one.grants}
-    places = places_of(session, require_actor(), set(cited.values()))
+    places = map_decision_urls(session, require_actor(), set(cited.values()))
     return render_template(
         "reporting/year_end/audit.html",
         year=year,

@@ -202,13 +202,13 @@ def _year_document(session: Session, one: YearDocument) -> Bundle:
         e_signed=any(row.way is SignatureAnswer.LOGIN for row in signed),
         sha256=frozen.sha256,
     )
-    return _bundle(paper, organisation.board(session).name, one.case, f"{one.title} {one.id}")
+    return _bundle(paper, organisation.get_board(session).name, one.case, f"{one.title} {one.id}")
 
 
 def _earlier(session: Session, year: int) -> Iterator[Bundle]:
     """Yield bundles for minutes from before Klubba, whose signatures are unknown."""
     for one in legacy_minutes.of_year(session, year):
-        records = [row for row in register.records(session, one.case_id) if row.moved_in]
+        records = [row for row in register.list_records(session, one.case_id) if row.moved_in]
         marks = [mark_of(one.case)] if one.case.confidentiality_provision else []
         marks += [
             domain.MarkFacts(

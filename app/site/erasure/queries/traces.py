@@ -7,7 +7,7 @@ from datetime import timedelta
 from sqlalchemy import Text, cast, or_, select, union
 from sqlalchemy.orm import Session
 
-from app.association.register.domain import changes_wording
+from app.association.register.domain import is_rewording
 from app.association.register.models import Record, RecordFile
 from app.decisions.per_capsulam.models import PerCapsulamPaper
 from app.documents.files.models import Document, FileVersion
@@ -252,7 +252,7 @@ def list_wording_entries(session: Session, case_id: int) -> list[AuditEntry]:
     """List the log entries that quote a case's heading or counterpart, if either was changed."""
     statement = select(AuditEntry).filter_by(subject_type="case_file", subject_id=case_id)
     entries = session.scalars(statement.order_by(AuditEntry.id)).all()
-    changes = [entry for entry in entries if changes_wording(entry.action, entry.details)]
+    changes = [entry for entry in entries if is_rewording(entry.action, entry.details)]
     openings = [entry for entry in entries if entry.action == "registry.open_case"]
     return openings + changes if changes else []
 

@@ -5,7 +5,7 @@ from contextlib import suppress
 from datetime import date
 from itertools import product
 
-from app.association.register.domain import read_others_number
+from app.association.register.domain import parse_foreign_number
 from app.kernel.text import cleaning, parsing
 from app.site.imports.domain.rows import day_of
 from app.site.imports.domain.source import SourceCell
@@ -34,7 +34,7 @@ def case_number_in(cell: SourceCell) -> str:
 
 def spellings(number: str) -> list[str]:
     """List other spellings of a year-and-serial case number; none if it has letters."""
-    found = None if _LETTERS.search(number) else read_others_number(number, date.max.year)
+    found = None if _LETTERS.search(number) else parse_foreign_number(number, date.max.year)
     if found is None:
         return []
     ways = product("-/:.", range(1, 6))

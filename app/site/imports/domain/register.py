@@ -8,8 +8,8 @@ from datetime import date
 from itertools import pairwise
 from typing import Any
 
-from app.association.organisation.domain import pattern_as_written
-from app.association.register.domain import OthersNumber, case_number, read_others_number
+from app.association.organisation.domain import format_pattern_for_display
+from app.association.register.domain import ForeignNumber, format_case_number, parse_foreign_number
 from app.kernel.core.clock import today
 from app.kernel.text import parsing
 from app.kernel.text.cleaning import clean_line
@@ -164,7 +164,7 @@ def _numbered(head: Head) -> Head:
     for column, cell in enumerate(head.line.cells):
         texts = [text for line in head.below if (text := line.at(column).text)]
         unnamed = "number" not in head.columns and key(cell.text) == "ärende"
-        if unnamed and texts and all(read_others_number(text, date.max.year) for text in texts):
+        if unnamed and texts and all(parse_foreign_number(text, date.max.year) for text in texts):
             others = {name: n for name, n in head.columns.items() if n != column}
             return replace(head, columns=others | {"number": column})
     return head
@@ -226,7 +226,7 @@ def read(source: Source, _context: Context, mapper: Mapper) -> Iterator[ImportRo
                 mapper.use_line(head, line)
     rows = _odd_ones_marked([_case(number, lines, mapper) for number, lines in cases.items()])
     if following := _next_number(rows):
-        pattern = pattern_as_written(_pattern(rows))
+        pattern = format_pattern_for_display(_pattern(rows))
         told = f"Efter filens sista nummer kommer {following}."
         latest = max(one.year for one in filter(None, map(_read, rows)))
         yield ImportRow("numbering", {"pattern": pattern}, told, extra={"year": latest})
@@ -264,7 +264,11 @@ def _number(head: Head, line: SourceLine) -> str:
         day = times.or_text(parsing.parse_date, _dated(head, line).text)
         year = head.text(line, "year").replace(" ", "")  # "2 025"
         years = re.findall(r"\b(?:19|20)\d\d\b", f"{year} {title} {day}")
-        return case_number(_PLAIN_PATTERN, year=int(years[0]), serial=int(text)) if years else text
+        return (
+            format_case_number(_PLAIN_PATTERN, year=int(years[0]), serial=int(text))
+            if years
+            else text
+        )
     if cell.text.isdecimal() and _counts_on(head, int(cell.text)):
         return cell.text
     of_a_record = _OF_A_RECORD.fullmatch(text)
@@ -456,9 +460,9 @@ def opened_on(row: ImportRow) -> date | None:
     return next((min(some) for some in known if some), None)
 
 
-def _read(row: ImportRow) -> OthersNumber | None:
+def _read(row: ImportRow) -> ForeignNumber | None:
     day = opened_on(row)
-    return read_others_number(row["number"], day.year if day else date.max.year)
+    return parse_foreign_number(row["number"], day.year if day else date.max.year)
 
 
 def _pattern(rows: Sequence[ImportRow]) -> str:
@@ -475,8 +479,8 @@ def _pattern(rows: Sequence[ImportRow]) -> str:
     return fits.most_common(1)[0][0] if fits else ""
 
 
-def _written(pattern: str, number: OthersNumber) -> str:
-    return case_number(pattern, year=number.year, serial=number.serial)
+def _written(pattern: str, number: ForeignNumber) -> str:
+    return format_case_number(pattern, year=number.year, serial=number.serial)
 
 
 def _next_number(cases: Sequence[ImportRow]) -> str | None:

@@ -15,7 +15,7 @@ from app.site.imports.services.kind import Kind, Made, Saving
 
 def _known(saving: Saving, row: ImportRow) -> str:
     session, year = saving.session, row["held_on"].year
-    board = organisation.board(session).id
+    board = organisation.get_board(session).id
     if any(
         (one.body_id, one.held_on) == (board, row["held_on"])
         for one in legacy_minutes.listed(session)
@@ -33,7 +33,7 @@ def _known(saving: Saving, row: ImportRow) -> str:
 
 
 def _save(saving: Saving, row: ImportRow) -> None:
-    board = organisation.board(saving.session).id
+    board = organisation.get_board(saving.session).id
     facts = calendar_services.DayFacts(**row.values)
     calendar_services.bring_day(saving.session, actor=saving.actor, body_id=board, facts=facts)
 

@@ -6,7 +6,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register import queries as register
 from app.association.register import services as register_services
-from app.association.register.domain import read_others_number, series
+from app.association.register.domain import build_counter_name, parse_foreign_number
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.applications import queries as applications
 from app.funding.initiatives import queries as initiatives_queries
@@ -65,8 +65,8 @@ def _case(saving: Saving, grant: EarlierGrant, number: str) -> int:
             and not initiatives_queries.moved_in_with(session, found.id)
         ):
             return found.id
-    if read := read_others_number(number, grant.starts_on.year):
-        counters.continue_from(session, series(read.year), read.serial)
+    if read := parse_foreign_number(number, grant.starts_on.year):
+        counters.continue_from(session, build_counter_name(read.year), read.serial)
     return register_services.adopt_case(
         session,
         actor=saving.actor,

@@ -18,7 +18,7 @@ from app.site.imports.services.kind import Kind, Made, Saving
 
 
 def _body_id(session: Session, row: ImportRow) -> int:
-    bodies = organisation.bodies(session)
+    bodies = organisation.list_bodies(session)
     for body in bodies:
         if source.key(body.name) == source.key(row["body"]):
             return body.id

@@ -33,7 +33,9 @@ def _body_name(session: Session, row: ImportRow) -> str | None:
 
 def _match(session: Session, row: ImportRow) -> matching.Match:
     facts = _facts(row)
-    return matching.match_person(accounts.people(session), facts.name, facts.email, row["same_as"])
+    return matching.match_person(
+        accounts.list_people(session), facts.name, facts.email, row["same_as"]
+    )
 
 
 def _known(saving: Saving, row: ImportRow) -> str:
@@ -47,7 +49,7 @@ def _known(saving: Saving, row: ImportRow) -> str:
     body, first = _body_name(session, row), row["valid_from"] or clock.today()
     first = min(first, row["valid_to"] or first)
     for person in filter(None, [match.person] if match.is_settled else match.namesakes):
-        for seat in organisation.every_seat_of(session, person.id):
+        for seat in organisation.list_person_seats(session, person.id):
             meets = first <= (seat.valid_to or first) and seat.valid_from <= (
                 row["valid_to"] or seat.valid_from
             )
@@ -74,7 +76,7 @@ def _save(saving: Saving, row: ImportRow) -> None:
         return
     role, body_id = Role(row["role"]), None
     if name := _body_name(session, row):
-        there = (body for body in organisation.bodies(session) if body.name == name)
+        there = (body for body in organisation.list_bodies(session) if body.name == name)
         body = next(there, None) or organisation_services.add_body(
             session, actor=actor, name=name, kind=people.body_kind(name)
         )
@@ -101,7 +103,7 @@ def _member(saving: Saving, written: str) -> int | None:
     if not written:
         return None
     name = mentions.member_named(written, context(saving.session))
-    for member in organisation.members(saving.session):
+    for member in organisation.list_members(saving.session):
         if member.name == name:
             return member.id
     party = people.party_type(name)
@@ -113,7 +115,7 @@ def _member(saving: Saving, written: str) -> int | None:
 
 
 def _in_the_way(session: Session, made: Made) -> Iterator[str]:
-    for name in organisation_services.used_seats(session, made.get("seat", ())):
+    for name in organisation_services.list_used_seat_holders(session, made.get("seat", ())):
         yield f"{name} har kallats, deltagit eller arbetat med stöd av sitt uppdrag."
 
 

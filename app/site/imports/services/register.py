@@ -10,7 +10,11 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation import services as organisation_services
-from app.association.organisation.domain import Charter, pattern_as_kept, pattern_as_written
+from app.association.organisation.domain import (
+    Charter,
+    format_pattern_for_display,
+    parse_typed_pattern,
+)
 from app.association.register import queries as cases
 from app.association.register import services as register_services
 from app.association.register.domain import (
@@ -18,8 +22,8 @@ from app.association.register.domain import (
     EarlierCase,
     RecordDirection,
     RecordFacts,
-    read_others_number,
-    series,
+    build_counter_name,
+    parse_foreign_number,
 )
 from app.funding.initiatives import queries as initiatives
 from app.kernel.core import clock
@@ -48,7 +52,9 @@ def _missing(session: Session, case: Case, row: ImportRow) -> list[ImportRow]:
     Raises:
         DomainError: on ``number``, when it has neither the heading nor any of the records.
     """
-    there = Counter((one.dated, source.key(one.content)) for one in cases.records(session, case.id))
+    there = Counter(
+        (one.dated, source.key(one.content)) for one in cases.list_records(session, case.id)
+    )
     missing = []
     for one in row.of("record"):
         there[same := (one["dated"], source.key(one["content"]))] -= 1
@@ -81,16 +87,21 @@ def _is_made_up(session: Session, case: Case) -> bool:
 
 def _known(saving: Saving, row: ImportRow) -> str:
     if row.group == "numbering":
-        pattern = organisation.charter(saving.session).case_pattern
-        if pattern not in (Charter().case_pattern, pattern_as_kept(row["pattern"], "serial")):
+        pattern = organisation.get_charter(saving.session).case_pattern
+        if pattern not in (Charter().case_pattern, parse_typed_pattern(row["pattern"], "serial")):
             return (
-                f"Förbundet har redan valt mönstret {pattern_as_written(pattern)}. Det ändras inte."
+                f"Förbundet har redan valt mönstret {format_pattern_for_display(pattern)}. Det "
+                "ändras inte."
             )
         year = clock.today().year
-        if row.extra.get("year", year) < year and counters.get_last(saving.session, series(year)):
+        if row.extra.get("year", year) < year and counters.get_last(
+            saving.session, build_counter_name(year)
+        ):
             return "Årets ärenden har redan nummer, så ett äldre diarium ändrar inte mönstret."
         return (
-            "Så numreras ärendena redan." if pattern_as_written(pattern) == row["pattern"] else ""
+            "Så numreras ärendena redan."
+            if format_pattern_for_display(pattern) == row["pattern"]
+            else ""
         )
     found = _same_case(saving.session, row)
     if found is None or _missing(saving.session, found, row) or _renames(saving, found, row):
@@ -105,8 +116,8 @@ def _renames(saving: Saving, case: Case, row: ImportRow) -> bool:
 def _save(saving: Saving, row: ImportRow) -> None:
     session, actor = saving.session, saving.actor
     if row.group == "numbering":
-        pattern = pattern_as_kept(row["pattern"], "serial")
-        charter = replace(organisation.charter(session), case_pattern=pattern)
+        pattern = parse_typed_pattern(row["pattern"], "serial")
+        charter = replace(organisation.get_charter(session), case_pattern=pattern)
         organisation_services.change_settings(session, actor=actor, charter=charter)
         return
     if case := _same_case(session, row):
@@ -121,8 +132,8 @@ def _save(saving: Saving, row: ImportRow) -> None:
 
 def _add_to_case(saving: Saving, case: Case, row: ImportRow) -> None:
     session, actor = saving.session, saving.actor
-    if number := read_others_number(row["number"], case.opened_on.year):
-        counters.continue_from(session, series(number.year), number.serial)
+    if number := parse_foreign_number(row["number"], case.opened_on.year):
+        counters.continue_from(session, build_counter_name(number.year), number.serial)
     if _renames(saving, case, row):
         register_services.edit_case(
             session,
@@ -197,7 +208,7 @@ class NewCases:
 
 def _take_back(session: Session, actor: Actor | None, made: Made) -> None:
     if "setting" in made:  # Through the service, so that it is logged
-        charter = replace(organisation.charter(session), case_pattern=Charter().case_pattern)
+        charter = replace(organisation.get_charter(session), case_pattern=Charter().case_pattern)
         organisation_services.change_settings(session, actor=actor, charter=charter)
 
 

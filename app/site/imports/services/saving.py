@@ -10,7 +10,7 @@ from sqlalchemy import event
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries as accounts
-from app.association.accounts.services.sessions import actor_of
+from app.association.accounts.services.sessions import build_actor
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, format_error, format_reasons
 from app.kernel.database import audit_log, db, outages
@@ -203,5 +203,5 @@ def _save_waiting(move_id: int) -> None:
     with db.new_transaction() as session:
         move = queries.move(session, move_id, locked=True)
         if move.state is moves.MoveState.SAVING:
-            actor = actor_of(accounts.user(session, db.or_404(move.user_id)))
+            actor = build_actor(accounts.get_user(session, db.or_404(move.user_id)))
             save(session, actor=actor, move=move)

@@ -108,7 +108,7 @@ def take_back(session: Session, *, actor: Actor | None, move_id: int) -> None:
             if table.name not in append_only.SEALED_TABLES:
                 _remove(session, actor, table, move.made[table.name])
         cases, records = (move.made.get(name, ()) for name in ("case_file", "record"))
-        register.strike(session, actor=actor, case_ids=cases, record_ids=records)
+        register.void_imported(session, actor=actor, case_ids=cases, record_ids=records)
         did = f"ångrade importen {clock.local_date(move.changed_at)} av {brought(move)}"
         note(session, actor, move, "take_back", did)
     move.made = {

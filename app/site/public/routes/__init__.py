@@ -94,7 +94,7 @@ def _year(
 
 def _beside(session: Session, today: date) -> dict[str, Any]:
     """Build the sidebar: current notices, meetings, who may appeal, and subscription."""
-    members = organisation.members(session, today)
+    members = organisation.list_members(session, today)
     return {
         "notices": [
             (one.title, url_for("notices.show", posting_id=one.id), one.appeal_until)
@@ -108,8 +108,8 @@ def _beside(session: Session, today: date) -> dict[str, Any]:
             for one in members
             if one.party_type is kind
         ],
-        "by_mail": organisation.charter(session).decisions_by_mail,
-        "register_on_web": organisation.charter(session).register_on_web,
+        "by_mail": organisation.get_charter(session).decisions_by_mail,
+        "register_on_web": organisation.get_charter(session).register_on_web,
     }
 
 
@@ -181,7 +181,7 @@ def _page(
         appeal=appeal_of(ends, met.meeting_id, number, today),
         last_day=period.last_day if period else None,
         today=today,
-        how=organisation.charter(session).how_to_appeal,
+        how=organisation.get_charter(session).how_to_appeal,
     )
 
 

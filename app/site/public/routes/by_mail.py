@@ -25,7 +25,7 @@ class AskForm(Form):
 @requires(PUBLIC)
 def ask() -> ViewResponse:
     """Take a subscription request; the response never reveals an existing subscription."""
-    if not organisation.charter(db.session()).decisions_by_mail:
+    if not organisation.get_charter(db.session()).decisions_by_mail:
         raise NotFound
     form = AskForm()
     if form.validate_on_submit():

@@ -22,6 +22,6 @@ def get_terms(session: Session) -> Terms:
 
 def is_review_due(session: Session, year: int) -> bool:
     """Say whether the year's disposal review is due, from the already loaded page head."""
-    head = organisation.page_head(session)
+    head = organisation.find_page_head(session)
     review_year = head.disposal_review_year if head else None
     return review_year is not None and review_year <= year

@@ -46,7 +46,7 @@ class Found(NamedTuple):
 
 def wanted(session: Session, text: str) -> list[WordToken]:
     """Split a search text into words, normalizing a case number to the register's form."""
-    return list(islice(tokenize(register.sought(session, text)), _MOST_WORDS))
+    return list(islice(tokenize(register.resolve_search_text(session, text)), _MOST_WORDS))
 
 
 def list_stale(session: Session) -> list[tuple[Kind, int]]:

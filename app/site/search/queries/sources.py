@@ -9,7 +9,7 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.association.accounts.models import Person
 from app.association.organisation import queries as organisation
-from app.association.organisation.domain import whose
+from app.association.organisation.domain import format_genitive
 from app.association.organisation.models import Body
 from app.association.register.models import Case, Record
 from app.decisions.delegated.domain import label as delegated_label
@@ -79,7 +79,7 @@ def _of_meeting(body: str, day: Any) -> str:
 def _meetings(session: Session, ids: Ids) -> Iterator[Told]:
     rows = select(Meeting, Body.name).join(Meeting.body).where(Meeting.id.in_(ids))
     for meeting, body in session.execute(rows):
-        heading = _of_meeting(f"{capfirst(whose(body))} sammanträde", meeting.day)
+        heading = _of_meeting(f"{capfirst(format_genitive(body))} sammanträde", meeting.day)
         place = _texts(meeting.place, meeting.details)
         yield Told(meeting.id, heading, meeting.held_on, text=place, place=(meeting.day,))
 
@@ -88,7 +88,7 @@ _MEETING = (Meeting.day.label("day"), Meeting.held_on, Body.name.label("body"))
 
 
 def _paragraphs(session: Session, ids: Ids) -> Iterator[Told]:
-    charter = organisation.charter(session)
+    charter = organisation.get_charter(session)
     clauses = _clauses(session, DecisionClause.paragraph_id, DecisionClause.text, ids)
     rows = (
         select(Paragraph, Meeting.state, Meeting.body_id, *_MEETING, Case.number)
@@ -99,7 +99,11 @@ def _paragraphs(session: Session, ids: Ids) -> Iterator[Told]:
     )
     for row in session.execute(rows):
         one, year = row.Paragraph, row.held_on.year
-        name = label(charter.pattern_of(row.body_id, year), one.number, year) if one.number else ""
+        name = (
+            label(charter.get_paragraph_pattern(row.body_id, year), one.number, year)
+            if one.number
+            else ""
+        )
         text = _texts(*clauses[one.id], one.background, one.notes, row.number)
         note, draft = _of_meeting(row.body, row.day), row.state in WRITING_STATES
         yield Told(one.id, one.heading, row.held_on, name, note, text, (row.day, name), draft)
@@ -107,7 +111,7 @@ def _paragraphs(session: Session, ids: Ids) -> Iterator[Told]:
 
 def _earlier_meetings(session: Session, ids: Ids) -> Iterator[Told]:
     for one in session.scalars(select(EarlierMinutes).where(EarlierMinutes.id.in_(ids))):
-        heading = f"{whose(one.body.name)} sammanträde {one.held_on.isoformat()}"
+        heading = f"{format_genitive(one.body.name)} sammanträde {one.held_on.isoformat()}"
         text = _texts(one.place, *(person["name"] for person in one.attendance))
         yield Told(one.id, capfirst(heading), one.held_on, text=text)
 

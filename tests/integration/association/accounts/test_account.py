@@ -29,11 +29,11 @@ def test_the_login_before_the_present_one_is_known(
     user = factory.create_login(db_session, bo)
     form = {"email": user.email, "password": factory.PASSWORD, "address": "", "user_agent": ""}
     sessions.login(db_session, **form)
-    assert queries.previous_login(db_session, user.id) is None
+    assert queries.find_previous_login_time(db_session, user.id) is None
     first = clock.move(hours=0)
     clock.move(days=1)
     sessions.login(db_session, **form)
-    assert queries.previous_login(db_session, user.id) == first
+    assert queries.find_previous_login_time(db_session, user.id) == first
 
 
 class TestOwnAccount:

@@ -93,7 +93,9 @@ def test_no_text_assumes_a_password(provider, client, new_client, db_session, of
     assert "du får e-post när du kan logga in" in browser.get(link).words
     assert "när kansliet har jämfört namnen" in client.get(f"/forbundet/personer/{bo.id}").words
 
-    identities.approve(db_session, actor=office, person_id=bo.id, binding_id=bo.user.bindings[0].id)
+    identities.approve_binding(
+        db_session, actor=office, person_id=bo.id, binding_id=bo.user.bindings[0].id
+    )
     provider.visit(browser, EID, sub="bo")
     invite(db_session, bo, office)
 
@@ -197,7 +199,7 @@ def test_another_name_waits_for_the_office(provider, client, new_client, db_sess
 
 
 def test_nobody_approves_the_own_name(provider, client, sign_in, db_session, office):
-    user = queries.user(db_session, office.user_id)
+    user = queries.get_user(db_session, office.user_id)
     user.password_hash = strong.hasher.hash(PASSWORD)
     provider.visit(client, BIND, OWN, name="Någon Annan")
     review = f"/forbundet/personer/{user.person_id}/kopplingar/{user.bindings[0].id}"
@@ -222,7 +224,7 @@ def test_a_login_without_a_password_is_sent_no_link_to_one(provider, db_session,
     bind(db_session, asa)
     asa.password_hash = None
 
-    services.forgotten(db_session, email=asa.email)
+    services.request_password_reset(db_session, email=asa.email)
 
     assert db_session.scalars(select(Invitation)).all() == []
     assert "du loggar in med BankID" in outbox()[-1].body

@@ -6,7 +6,7 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.models import User
 from app.association.accounts.services import strong
-from app.association.accounts.services.strong import authenticator_apps
+from app.association.accounts.services.strong import check_authenticator_apps
 from app.kernel.database.encryption import get_fernet
 from app.kernel.health.conditions import HealthState
 from tests.factories import people as factory
@@ -18,12 +18,16 @@ def test_apps_that_cannot_be_checked_are_told_before_somebody_is_to_sign(
 ) -> None:
     totp = enrol(db_session, asa)
     db_session.commit()
-    (right,) = authenticator_apps()
+    (right,) = check_authenticator_apps()
     assert right.state is HealthState.OK
 
-    totp.secret = get_fernet("en annan hemlighet", strong._ABOUT).encrypt(SECRET.encode()).decode()
+    totp.secret = (
+        get_fernet("en annan hemlighet", strong._ENCRYPTION_CONTEXT)
+        .encrypt(SECRET.encode())
+        .decode()
+    )
     db_session.commit()
-    (stopped,) = authenticator_apps()
+    (stopped,) = check_authenticator_apps()
     assert stopped.state is HealthState.STOPPED
     assert stopped.sentence.startswith("1 av 1 autentiseringsappar kan inte kontrolleras")
     assert "Sätt tillbaka den förra SECRET_KEY" in stopped.advice
@@ -31,5 +35,5 @@ def test_apps_that_cannot_be_checked_are_told_before_somebody_is_to_sign(
     bo = factory.create_person(db_session, "Bo Berg", email="bo@alvbygden.example")
     enrol(db_session, factory.create_login(db_session, bo))
     db_session.commit()
-    (warned,) = authenticator_apps()
+    (warned,) = check_authenticator_apps()
     assert (warned.state, warned.sentence[:6]) == (HealthState.WARNING, "1 av 2")

@@ -99,8 +99,8 @@ def test_an_unknown_address_costs_the_work_of_a_known_one(
             return real.verify(stored, password)
 
     monkeypatch.setattr(strong, "hasher", Counting())
-    assert not strong.fits(None, "vad som helst")
-    assert not strong.fits(asa, "vad som helst")
+    assert not strong.verify_password(None, "vad som helst")
+    assert not strong.verify_password(asa, "vad som helst")
     assert len(verified) == 2
 
 
@@ -191,7 +191,7 @@ def test_only_hashes_of_tokens_are_stored_and_the_session_starts_empty(
         assert "left" not in cookie
     stored = db_session.scalars(select(LoginSession.token_hash)).all()
     assert token not in stored
-    assert queries.open_session(db_session, token, now=kernel_clock.now()) is not None
+    assert queries.find_open_session(db_session, token, now=kernel_clock.now()) is not None
 
 
 def test_logging_out_closes_the_session_for_every_copy_of_the_cookie(
@@ -219,7 +219,7 @@ def test_logging_out_with_somebody_elses_token_closes_nothing(
     signed = sessions.login(db_session, email=asa.email, **form)
     sessions.logout(db_session, actor=factory.actor_for(other), token=signed.token)
     sessions.logout(db_session, actor=factory.actor_for(asa), token="okänd")
-    assert queries.open_session(db_session, signed.token, now=kernel_clock.now())
+    assert queries.find_open_session(db_session, signed.token, now=kernel_clock.now())
 
 
 def test_a_session_lapses_after_eight_hours_without_use(
@@ -309,7 +309,7 @@ def test_what_was_written_when_the_login_lapsed_comes_back_to_be_saved(
     assert "En annan person" not in page.words
     saved = client.post("/forbundet/personer/ny", data=page.form("/forbundet/personer/ny"))
     assert saved.status_code == 303
-    assert "Ek" in [p.family_name for p in queries.people(db_session)]
+    assert "Ek" in [p.family_name for p in queries.list_people(db_session)]
 
 
 def test_somebody_else_who_logs_in_is_told_whose_text_it_was(

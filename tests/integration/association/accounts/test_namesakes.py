@@ -31,8 +31,8 @@ def sign_up(session, name=NAME, email=ADDRESS):
 def list_roles(session):
     """The roles of everybody called NAME, by address."""
     return sorted(
-        (row.email, [seat.role for seat in organisation.every_seat_of(session, row.id)])
-        for row in queries.people(session)
+        (row.email, [seat.role for seat in organisation.list_person_seats(session, row.id)])
+        for row in queries.list_people(session)
         if row.name == NAME
     )
 

@@ -155,7 +155,7 @@ def test_an_attempt_expires_and_is_removed(provider, client, db_session, clock):
     assert shows(come_back(client, path), "attempt_expired")
     assert list_logins(db_session) == []
     clock.move(days=1)
-    attempts.delete_old(db_session)
+    attempts.delete_old_attempts(db_session)
     assert db_session.scalars(select(OutsideAttempt)).all() == []
 
 
@@ -353,7 +353,7 @@ def test_a_broker_is_asked_for_the_signature_that_it_offers(provider):
         provider.set_scene(answers={DISCOVERY: {"scopes_supported": scopes}})
         eid.discover()
         values = {"bound_to": "ab" * 32, "statement": "Ja", "subjects": ["asa"]}
-        address = eid.build_address(state="s", nonce="n", verifier="v", **values)
+        address = eid.build_authorization_url(state="s", nonce="n", verifier="v", **values)
         return json.loads(base64.urlsafe_b64decode(address.rsplit(".", 2)[1] + "=="))
 
     plain, approval = ask(), ask(f"{swedish}scope/signApproval")

@@ -33,7 +33,7 @@ def test_a_person_is_added_found_in_order_and_noted(
 ) -> None:
     for name in ("Öst", "Zander", "Åker"):
         assert client.post(f"{REGISTER}/ny", data=typed(family_name=name)).status_code == 303
-    names = [row.family_name for row in queries.people(db_session)]
+    names = [row.family_name for row in queries.list_people(db_session)]
     assert names == ["Zander", "Åker", "Öberg", "Öst"]
     words = client.get(REGISTER).words
     assert words.index("Zander, Eva") < words.index("Åker, Eva") < words.index("Öst, Eva")
@@ -84,7 +84,7 @@ def test_somebody_who_changes_name_takes_the_new_place_in_the_alphabet(
     address = f"{REGISTER}/{bo.id}/andra"
     client.post(address, data=client.get(address).form() | {"family_name": "Öst"})
 
-    assert [row.family_name for row in queries.people(db_session)] == ["Öberg", "Öst"]
+    assert [row.family_name for row in queries.list_people(db_session)] == ["Öberg", "Öst"]
 
 
 def test_two_who_change_the_same_person_both_keep_their_text(
@@ -150,7 +150,7 @@ def test_a_link_to_the_former_address_stops_working(
     address = f"{REGISTER}/{bo.id}/andra"
     client.post(address, data=client.get(address).form() | {"email": "ny@alvbygden.example"})
     with pytest.raises(DomainError, match="invitation_expired"):
-        services.usable_invitation(db_session, link.rpartition("/")[2])
+        services.get_usable_invitation(db_session, link.rpartition("/")[2])
 
 
 def test_an_address_that_is_another_login_is_refused_beside_the_field(
@@ -214,6 +214,6 @@ def test_the_register_costs_as_many_statements_for_fifty_people_as_for_one(
 
 
 def test_a_user_that_does_not_exist_is_not_found(db_session: Session, office: Actor) -> None:
-    for ask in (queries.user, queries.person, queries.person_entity):
+    for ask in (queries.get_user, queries.person, queries.get_person_entity):
         with pytest.raises(NotFound):
             ask(db_session, 999)

@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
-from app.association.accounts.domain import Purpose, code_counter
+from app.association.accounts.domain import Purpose, compute_totp_counter
 from app.association.accounts.models import User
 from app.association.accounts.services import passkeys, strong
 from app.kernel.core import clock as kernel_clock
@@ -59,7 +59,9 @@ class TestConfirmingStrongly:
         self, db_session: Session, actor: Actor, asa: User, seconds: int, fits: bool
     ) -> None:
         enrol(db_session, asa)
-        shown = strong.code_at(SECRET, code_counter(kernel_clock.now()) + seconds // 30)
+        shown = strong.compute_totp_code(
+            SECRET, compute_totp_counter(kernel_clock.now()) + seconds // 30
+        )
         if fits:
             assert confirm(db_session, actor, code=shown) == "password_totp"
         else:
@@ -87,7 +89,7 @@ class TestConfirmingStrongly:
         self, db_session: Session, actor: Actor, asa: User
     ) -> None:
         enrol(db_session, asa)
-        spare = strong.new_recovery_codes(db_session, asa.id)[0]
+        spare = strong.create_recovery_codes(db_session, asa.id)[0]
         refused("accounts.recovery_only_login", lambda: confirm(db_session, actor, code=spare))
 
     def test_a_new_secret_key_makes_the_app_unreadable_and_says_what_to_do(
@@ -95,7 +97,9 @@ class TestConfirmingStrongly:
     ) -> None:
         totp = enrol(db_session, asa)
         totp.secret = (
-            get_fernet("en annan hemlighet", strong._ABOUT).encrypt(SECRET.encode()).decode()
+            get_fernet("en annan hemlighet", strong._ENCRYPTION_CONTEXT)
+            .encrypt(SECRET.encode())
+            .decode()
         )
         refused("accounts.factor_unreadable", lambda: confirm(db_session, actor, code="123456"))
 
@@ -104,7 +108,7 @@ class TestConfirmingStrongly:
     ) -> None:
         enrol(db_session, asa).confirmed_at = None
         db_session.flush()
-        code = strong.code_at(SECRET, code_counter(kernel_clock.now()))
+        code = strong.compute_totp_code(SECRET, compute_totp_counter(kernel_clock.now()))
         refused("accounts.wrong_code", lambda: confirm(db_session, actor, code=code))
 
 

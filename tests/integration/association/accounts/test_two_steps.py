@@ -10,7 +10,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.association.accounts import queries, services
-from app.association.accounts.domain import Purpose, code_counter
+from app.association.accounts.domain import Purpose, compute_totp_counter
 from app.association.accounts.models import Passkey, PasskeyChallenge, RecoveryCode, Totp, User
 from app.association.accounts.services import factors, passkeys, sessions, strong
 from app.kernel.core import clock as kernel_clock
@@ -52,12 +52,12 @@ class TestAddingAnApp:
         assert begun.location == f"{TWO_STEPS}/kodapp"
         page = client.get(begun.location)
         secret = db_session.scalars(select(Totp)).one().secret
-        plain = strong.shown(secret)
+        plain = strong.decrypt_secret(secret)
         assert plain not in secret
         assert plain[:4] in page.words
         assert "data:image/svg+xml" in page.text
         assert client.post(f"{TWO_STEPS}/kodapp", data={"code": "000000"}).status_code == 422
-        code = strong.code_at(plain, code_counter(kernel_clock.now()))
+        code = strong.compute_totp_code(plain, compute_totp_counter(kernel_clock.now()))
         done = client.post(f"{TWO_STEPS}/kodapp", data={"code": code})
         assert done.heading == "Spara dina reservkoder"
         assert done.text.count("<li><code>") == 10
@@ -71,7 +71,7 @@ class TestAddingAnApp:
     ) -> None:
         sign_in(client, asa)
         code = code_for(db_session, asa)
-        old = strong.new_recovery_codes(db_session, asa.id)
+        old = strong.create_recovery_codes(db_session, asa.id)
         assert client.get(f"{TWO_STEPS}/reservkoder").status_code == 200
         values = {"password": factory.PASSWORD, "code": code}
         assert client.post(f"{TWO_STEPS}/reservkoder", data=values).text.count("<li><code>") == 10
@@ -82,7 +82,7 @@ class TestAddingAnApp:
     ) -> None:
         sign_in(client, asa)
         values = {"password": factory.PASSWORD, "code": code_for(db_session, asa)}
-        spare = strong.new_recovery_codes(db_session, asa.id)
+        spare = strong.create_recovery_codes(db_session, asa.id)
         assert "kan du inte underteckna" in client.get(f"{TWO_STEPS}/kodapp/ta-bort").words
         wrong = client.post(f"{TWO_STEPS}/kodapp/ta-bort", data=values | {"code": "000000"})
         assert wrong.status_code == 422
@@ -137,7 +137,7 @@ class TestAddingAnApp:
         found = db_session.scalars(select(Passkey)).one()
         other = factory.create_login(db_session, factory.create_person(db_session, "Bo Berg"))
         with pytest.raises(NotFound):
-            factors.own_passkey(db_session, factory.actor_for(other), found.id)
+            factors.get_own_passkey(db_session, factory.actor_for(other), found.id)
 
     def test_a_code_without_an_app_that_waits_is_not_there(
         self, db_session: Session, actor: Actor
@@ -177,7 +177,7 @@ class TestLoggingIn:
         answer = {"assertion": passkey.get(question.text)}
         assert client.post(self.SECOND, data=answer).status_code == 303
         client.post("/logga-ut")
-        spare = strong.new_recovery_codes(db_session, asa.id)[0]
+        spare = strong.create_recovery_codes(db_session, asa.id)[0]
         log_in(client)
         assert client.post(self.SECOND, data={"code": spare.upper()}).status_code == 303
         client.post("/logga-ut")
@@ -283,8 +283,8 @@ class TestLoggingIn:
         assert client.get("/forbundet/personer").location == TWO_STEPS
         assert "kräver tvåstegsinloggning" in client.get(TWO_STEPS).words
         client.post(f"{TWO_STEPS}/kodapp/ny", data={"password": factory.PASSWORD})
-        plain = strong.shown(db_session.scalars(select(Totp)).one().secret)
-        code = strong.code_at(plain, code_counter(kernel_clock.now()))
+        plain = strong.decrypt_secret(db_session.scalars(select(Totp)).one().secret)
+        code = strong.compute_totp_code(plain, compute_totp_counter(kernel_clock.now()))
         assert client.post(f"{TWO_STEPS}/kodapp", data={"code": code}).status_code == 200
         assert client.get("/forbundet/personer").status_code == 200
 
@@ -353,7 +353,7 @@ def test_old_questions_and_waiting_logins_are_tidied_away(
     log_in(client)
     clock.move(days=91)
     with db.committing(db_session):
-        sessions.tidy(db_session)
+        sessions.delete_expired_records(db_session)
     left = db_session.scalars(select(PasskeyChallenge.purpose)).all()
     assert left == [Purpose.REGISTER]  # Answered challenges are kept.
 

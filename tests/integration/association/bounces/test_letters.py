@@ -135,6 +135,6 @@ def test_an_invitation_that_waits_follows_with_a_new_link(office, db_session, ou
     void, letter = outbox()
     assert (letter.recipient, links[0] in void.body) == (RIGHT, True)
     token = letter.body.partition("/inbjudan/")[2].split()[0]
-    assert accounts.usable_invitation(db_session, token).user.email == RIGHT
+    assert accounts.get_usable_invitation(db_session, token).user.email == RIGHT
     with pytest.raises(DomainError, match="invitation_expired"):
-        accounts.usable_invitation(db_session, links[1].rpartition("/")[2])
+        accounts.get_usable_invitation(db_session, links[1].rpartition("/")[2])

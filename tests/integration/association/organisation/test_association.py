@@ -94,7 +94,7 @@ class TestMembers:
     ) -> None:
         form = {"name": "Sörsele kommun", "party_type": PartyType.MUNICIPALITY}
         assert client.post("/forbundet/medlemmar/ny", data=form).status_code == 303
-        assert queries.members(db_session)[-1].name == "Sörsele kommun"
+        assert queries.list_members(db_session)[-1].name == "Sörsele kommun"
         page = client.post("/forbundet/medlemmar/ny", data=form | {"name": "sörsele KOMMUN"})
         assert page.words.count("Sörsele kommun finns redan bland medlemmarna.") == 2
 
@@ -120,9 +120,9 @@ class TestMembers:
         )
         assert "Sista dagen ligger före den första." in wrong.words
         assert client.post(address, data=form | {"left_on": "2017-02-01"}).status_code == 303
-        names = [m.name for m in queries.members(db_session, date(2017, 2, 2))]
+        names = [m.name for m in queries.list_members(db_session, date(2017, 2, 2))]
         assert "Norrsele kommun" not in names
-        assert "Norrsele kommun" in [m.name for m in queries.members(db_session)]
+        assert "Norrsele kommun" in [m.name for m in queries.list_members(db_session)]
 
     def test_a_name_that_another_member_has_is_refused(
         self, client: HtmlClient, world: World, office: Actor
@@ -151,7 +151,7 @@ class TestMembers:
         ids = [m.id for m in world.members]
 
         def order() -> list[int]:
-            return [m.id for m in queries.members(db_session)]
+            return [m.id for m in queries.list_members(db_session)]
 
         client.post("/forbundet/medlemmar", data={"do": f"up:{ids[2]}"})
         assert order() == [ids[0], ids[2], ids[1], ids[3], ids[4]]
@@ -186,7 +186,7 @@ class TestBodies:
         address = f"{made.location}/andra"
         changed = client.get(address).form() | {"name": "Gruppen", "ended_on": "2017-02-01"}
         assert client.post(address, data=changed).status_code == 303
-        assert "Gruppen" not in [b.name for b in queries.bodies(db_session, date(2017, 2, 2))]
+        assert "Gruppen" not in [b.name for b in queries.list_bodies(db_session, date(2017, 2, 2))]
         assert "Upphörde 1 februari 2017." in client.get(made.location).words
         assert "Upphörde 2017-02-01" in client.get("/forbundet").words
 
@@ -204,7 +204,7 @@ class TestBodies:
         empty = client.post(address, data={"name": ""})
         assert empty.status_code == 422
         assert client.post(address, data={"name": "Förbundsstyrelsen"}).status_code == 303
-        assert queries.board(db_session).name == "Förbundsstyrelsen"
+        assert queries.get_board(db_session).name == "Förbundsstyrelsen"
         for kind, ended_on in ((BodyKind.PRESIDIUM, None), (BodyKind.BOARD, date(2017, 1, 1))):
             with pytest.raises(DomainError) as refused:
                 services.edit_body(
@@ -306,10 +306,10 @@ def test_the_page_costs_the_same_for_many_seats_as_for_few(
 
 
 def test_before_the_set_up_there_is_no_association(db_session: Session) -> None:
-    for ask in (queries.get_association, queries.board):
+    for ask in (queries.get_association, queries.get_board):
         with pytest.raises(NotFound):
             ask(db_session)
-    assert queries.last_position(db_session) == 0
+    assert queries.get_last_member_position(db_session) == 0
 
 
 def test_seats_and_bodies_are_kept_whole_by_the_database(db_session: Session, world: World) -> None:

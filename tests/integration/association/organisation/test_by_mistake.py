@@ -43,7 +43,7 @@ def test_a_person_with_a_seat_and_an_invitation_by_mistake_is_removed_seat_first
     assert f"{person}/ta-bort" in office.get(person).text
     assert office.post(f"{person}/ta-bort").status_code == 303
 
-    assert "Bo Berg" not in [one.name for one in queries.people(db_session)]
+    assert "Bo Berg" not in [one.name for one in queries.list_people(db_session)]
     assert db_session.scalar(select(User).where(User.email == "bo@alvbygden.example")) is None
 
 

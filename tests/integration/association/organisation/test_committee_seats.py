@@ -8,7 +8,7 @@ import pytest
 
 from app.association.organisation import queries
 from app.association.organisation.domain import BodyKind
-from app.association.organisation.queries import seats_of_person
+from app.association.organisation.queries import get_person_roles
 from app.funding.payments.domain import APPROVE_REQUEST, READ_EVIDENCE
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Actor, Role
@@ -24,7 +24,7 @@ def committee(db_session, world):
 
 @pytest.mark.parametrize("kind", [BodyKind.COMMITTEE, BodyKind.PRESIDIUM])
 def test_a_substitute_who_chairs_another_body_is_no_chair_of_the_board(db_session, world, kind):
-    seats = queries.seats_in(db_session, body_id=world.board.id)
+    seats = queries.list_body_seats(db_session, body_id=world.board.id)
     user = next(user for user in world.board_users if user.person_id == seats[-1].person_id)
     create_seat(db_session, user.person, Role.CHAIR, body=create_body(db_session, "Annat", kind))
 
@@ -59,7 +59,7 @@ def test_a_committee_seat_ends_with_the_board_seat_or_the_office_is_asked(
     db_session, world, committee, as_user, ends_too
 ):
     person, office = world.board_users[2].person, as_user(world.director)
-    (board_seat,) = queries.every_seat_of(db_session, person.id)
+    (board_seat,) = queries.list_person_seats(db_session, person.id)
     seat = create_seat(db_session, person, Role.REGULAR, body=committee)
     task = f'href="/forbundet/platser/{seat.id}"'
     assert task not in office.get("/oversikt").text
@@ -70,7 +70,7 @@ def test_a_committee_seat_ends_with_the_board_seat_or_the_office_is_asked(
         del typed["ends_committee_seats"]
     assert office.post(path, data=typed).status_code == 303
 
-    (stored,) = queries.seats_in(db_session, body_id=committee.id)
+    (stored,) = queries.list_body_seats(db_session, body_id=committee.id)
     assert stored.valid_to == (date(2017, 2, 28) if ends_too else None)
     assert (task in office.get("/oversikt").text) is not ends_too
 
@@ -79,6 +79,6 @@ def test_a_committee_seat_ends_with_the_board_seat_or_the_office_is_asked(
 def test_every_seat_in_a_preparatory_group_is_that_of_a_member(db_session, world, role):
     person = create_person(db_session)
     create_seat(db_session, person, role, body=world.group)
-    assert seats_of_person(db_session, person.id, date(2017, 2, 15)) == {
+    assert get_person_roles(db_session, person.id, date(2017, 2, 15)) == {
         (Role.MEMBER, world.group.id)
     }

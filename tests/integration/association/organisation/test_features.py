@@ -90,11 +90,11 @@ def test_open_work_is_listed_before_it_is_hidden_and_returns_with_its_feature(
 @pytest.mark.parametrize("features", [[], ["applications"], ["meetings", "year"], ["annat"]])
 def test_a_feature_is_refused_without_those_it_requires(browser, db_session, features):
     assert browser.post(PAGE, data={"features": features, "group_name": ""}).status_code == 422
-    assert queries.hidden_features(db_session) == set()
+    assert queries.get_hidden_features(db_session) == set()
 
 
 def test_hidden_settings_keep_their_values_when_the_others_are_saved(browser, db_session):
-    stored = replace(queries.charter(db_session), move_percent=25)
+    stored = replace(queries.get_charter(db_session), move_percent=25)
     services.change_settings(db_session, actor=None, charter=stored)
     choose_features(db_session, actor=None, features={Feature.MEETINGS})
 
@@ -105,7 +105,7 @@ def test_hidden_settings_keep_their_values_when_the_others_are_saved(browser, db
     browser.post("/forbundet/installningar", data=values | {"summons_days": "9"})
 
     db_session.expire_all()
-    assert queries.charter(db_session) == replace(stored, summons_days=9)
+    assert queries.get_charter(db_session) == replace(stored, summons_days=9)
 
 
 def test_reminders_pause_while_their_feature_is_off(db_session, world, monkeypatch):
@@ -120,7 +120,7 @@ def test_reminders_pause_while_their_feature_is_off(db_session, world, monkeypat
     reminders.awaited.subscribe(remind)
     for features, count in (({Feature.MEETINGS}, 0), (set(Feature), 2)):
         choose_features(db_session, actor=None, features=features)
-        reminders.standings(db_session)
+        reminders.list_awaited_states(db_session)
         unless_hidden(remind)(db_session)
         assert len(calls) == count
 

@@ -9,7 +9,7 @@ import pytest
 
 from app.association.organisation import queries, services
 from app.association.organisation.domain import Charter, PartyType
-from app.association.organisation.domain.seats import shortcomings
+from app.association.organisation.domain.seats import list_shortcomings
 from app.kernel.core.errors import DomainError
 from tests.factories.people import create_member_boards, create_notice_board
 
@@ -27,7 +27,7 @@ def test_a_new_kommun_or_region_gets_a_board_and_a_name_proves_nothing(db_sessio
     region = add(db_session, "Region Norr", PartyType.REGION)
     add(db_session, "Malå kommun")
 
-    assert [(b.name, b.member_organisation_id) for b in queries.notice_boards(db_session)] == [
+    assert [(b.name, b.member_organisation_id) for b in queries.list_notice_boards(db_session)] == [
         ("Malå kommuns anslagstavla", None),
         ("Region Norrs anslagstavla", region.id),
     ]
@@ -66,7 +66,7 @@ def test_rule_f1_only_a_kommun_outside_the_regions_needs_no_region(db_session):
     members = {number: ("Medlem", party) for number, party in enumerate(parties)}
 
     def warns(outside_region):
-        found = shortcomings(members, [], Charter(), TODAY, outside_region=outside_region)
+        found = list_shortcomings(members, [], Charter(), TODAY, outside_region=outside_region)
         return any(shortcoming.rule == "F1" for shortcoming in found)
 
     assert (warns(()), warns({2})) == (True, False)
@@ -81,4 +81,4 @@ def test_rule_f11_a_term_is_four_years_at_most(db_session):
         services.change_settings(db_session, actor=None, charter=too_long)
 
     assert refused.value.field == "term_years"
-    assert [one.place for one in shortcomings({}, [], too_long, TODAY)][-1] == "term"
+    assert [one.place for one in list_shortcomings({}, [], too_long, TODAY)][-1] == "term"

@@ -30,7 +30,7 @@ def keys(db_session, office):
 
 
 def list_board(session, day):
-    seats = queries.seats_at(session, body_id=queries.board(session).id, day=day)
+    seats = queries.list_seats_on(session, body_id=queries.get_board(session).id, day=day)
     return {seat.name: (seat.role, seat.member_organisation) for seat in seats}
 
 
@@ -68,14 +68,14 @@ def test_the_change_is_reviewed_and_then_saved_whole(db_session, world, office, 
     assert (
         list_board(db_session, date(2023, 3, 31)) == list_board(db_session, FIRST_DAY) == expected
     )
-    assert queries.seats_of_person(db_session, chair.id, FIRST_DAY) == {
+    assert queries.get_person_roles(db_session, chair.id, FIRST_DAY) == {
         (Role.MEMBER, world.group.id)
     }
-    assert (Role.REGULAR, committee.id) in queries.seats_of_person(
+    assert (Role.REGULAR, committee.id) in queries.get_person_roles(
         db_session, vice_chair.id, FIRST_DAY
     )
-    namesakes = [row for row in accounts.people(db_session) if row.name == "Viola Ny"]
-    assert [len(queries.every_seat_of(db_session, row.id)) for row in namesakes] == [0, 1]
+    namesakes = [row for row in accounts.list_people(db_session) if row.name == "Viola Ny"]
+    assert [len(queries.list_person_seats(db_session, row.id)) for row in namesakes] == [0, 1]
 
 
 def test_an_early_term_cuts_the_old_one_and_a_late_entry_finds_the_last_board(
@@ -93,7 +93,7 @@ def test_an_early_term_cuts_the_old_one_and_a_late_entry_finds_the_last_board(
 
 
 def test_a_fault_saves_nothing(db_session, world, office, keys):
-    seats, key = queries.seats_in(db_session, body_id=world.board.id), keys["Rut Boman"]
+    seats, key = queries.list_body_seats(db_session, body_id=world.board.id), keys["Rut Boman"]
     typed = office.get(PATH).form() | {"first_day": "2019-03-15", "do": "save"}
     for fault in (
         {f"{key}-role": "chair"},
@@ -103,7 +103,7 @@ def test_a_fault_saves_nothing(db_session, world, office, keys):
         {"last_day": "2019-01-01"},
     ):
         assert office.post(PATH, data=typed | fault).status_code == 422, fault
-    assert queries.seats_in(db_session, body_id=world.board.id) == seats
+    assert queries.list_body_seats(db_session, body_id=world.board.id) == seats
 
 
 def test_choices_that_clash_are_not_called_stored_seats(db_session, world, director, office):

@@ -43,7 +43,7 @@ def test_rule_num_a_mistyped_start_is_corrected_until_a_number_is_given(
 def test_rule_num_cases_and_decisions_outside_meetings_go_on_where_the_office_says(
     db_session, world, client, sign_in
 ):
-    charter = replace(queries.charter(db_session), per_capsulam=True)
+    charter = replace(queries.get_charter(db_session), per_capsulam=True)
     services.change_settings(db_session, actor=cycle.office(world), charter=charter)
     sign_in(client, world.director)
 
@@ -90,7 +90,7 @@ def test_the_auditor_reads_and_changes_nothing(world, client, sign_in):
 @pytest.mark.both_databases
 def test_rule_num_nothing_is_given_twice_while_others_move_the_start(app, db_session, world):
     actor = cycle.office(world)
-    series = services.series_of_year(db_session, 2016)[0]
+    series = services.list_number_series(db_session, 2016)[0]
     db_session.commit()
 
     def work(turn: int) -> int | None:
@@ -98,7 +98,9 @@ def test_rule_num_nothing_is_given_twice_while_others_move_the_start(app, db_ses
             with app.app_context(), db.new_session() as session, db.committing(session):
                 if turn % 2:
                     return counters.allocate(session, series.counter)
-                services.set_next_numbers(session, actor=actor, wanted=[(series, turn // 3 + 1)])
+                services.set_next_numbers(
+                    session, actor=actor, next_numbers=[(series, turn // 3 + 1)]
+                )
         except DomainError:
             pass
         return None

@@ -66,7 +66,7 @@ def test_rule_num_a_pattern_that_numbers_are_given_by_stays(db_session, world):
     assert refusal_of(remove, kept) == ("association.pattern_in_use", None)
     remove(later)
     db_session.flush()
-    assert [one.from_year for one in queries.charter(db_session).paragraph_patterns] == [2016]
+    assert [one.from_year for one in queries.get_charter(db_session).paragraph_patterns] == [2016]
 
 
 def test_rule_num_the_associations_own_pattern_stays_where_numbers_are_given_by_it(
@@ -140,9 +140,9 @@ def test_the_office_adds_looks_and_removes(db_session, world, client, sign_in):
     assert "Exempel: § 63/2017" in shown.words
     assert client.post(PAGE, data=form).status_code == 303
     assert "Styrelsen 2017 § {nummer}/{år} § 63/2017" in client.get(PAGE).words
-    kept = queries.charter(db_session).paragraph_patterns[0]
+    kept = queries.get_charter(db_session).paragraph_patterns[0]
     assert client.post(f"{PAGE}/{kept.id}/ta-bort").status_code == 303
-    assert queries.charter(db_session).paragraph_patterns == ()
+    assert queries.get_charter(db_session).paragraph_patterns == ()
     assert client.post(f"{PAGE}/{kept.id}/ta-bort").status_code == 404
 
 

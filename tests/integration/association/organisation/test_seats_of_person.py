@@ -19,7 +19,7 @@ def test_the_chair_of_a_group_that_prepares_is_no_chair_of_the_board(db_session,
     db_session.add(Seat(person_id=person.id, role=role, body_id=group.id, valid_from=TERM))
     db_session.flush()
 
-    seats = queries.seats_of_person(db_session, person.id, now.today())
+    seats = queries.get_person_roles(db_session, person.id, now.today())
     actor = Actor(1, person.id, person.name, seats)
 
     assert is_preparatory_member(actor, group)
@@ -33,6 +33,6 @@ def test_the_chair_of_the_board_is_one_and_a_role_outside_bodies_stays(db_sessio
         db_session.add(Seat(person_id=person.id, role=role, body_id=body_id, valid_from=TERM))
     db_session.flush()
 
-    found = queries.seats_of_person(db_session, person.id, now.today())
+    found = queries.get_person_roles(db_session, person.id, now.today())
 
     assert found == {(Role.CHAIR, body.id), (Role.AUDITOR, None)}

@@ -101,8 +101,8 @@ def test_one_thing_per_page_and_everything_is_made_at_the_end(
     made = answer(client, "kontrollera", password=PASSWORD, again=PASSWORD)
     assert made.location == "/oversikt"
     assert client.get("/oversikt").status_code == 200
-    assert queries.hidden_features(db_session) == {Feature.MONEY, Feature.YEAR}
-    assert queries.charter(db_session).appeal_court == "Umeå"
+    assert queries.get_hidden_features(db_session) == {Feature.MONEY, Feature.YEAR}
+    assert queries.get_charter(db_session).appeal_court == "Umeå"
     group = queries.find_preparatory_group(db_session, date(2017, 2, 15))
     assert group.name == "Utvecklingsgruppen"
     steps = client.get("/oversikt").tree.xpath("//main//a/@href")
@@ -112,11 +112,11 @@ def test_one_thing_per_page_and_everything_is_made_at_the_end(
     assert client.post("/logga-in", data=form).location == "/oversikt"
     page = client.get("/forbundet")
     assert "Maj Lindell skapade Samordningsförbundet Älvbygden" in page.words
-    assert [m.name for m in queries.members(db_session)][-1] == "Norrsele kommun"
-    assert queries.board(db_session).name == "Förbundsstyrelsen"
-    assert queries.notice_boards(db_session)[0].digital
-    assert queries.charter(db_session).papers_by_link
-    [director] = queries.office_at(db_session, date(2017, 2, 15))
+    assert [m.name for m in queries.list_members(db_session)][-1] == "Norrsele kommun"
+    assert queries.get_board(db_session).name == "Förbundsstyrelsen"
+    assert queries.list_notice_boards(db_session)[0].digital
+    assert queries.get_charter(db_session).papers_by_link
+    [director] = queries.list_office_seats(db_session, date(2017, 2, 15))
     assert (director.name, director.role) == ("Maj Lindell", Role.DIRECTOR)
     numbers = client.get("/forbundet/nummer").words
     assert "Nästa blir § 57." in numbers
@@ -129,7 +129,7 @@ def test_no_group_is_made_without_applications(client: HtmlClient, db_session: S
     answer(client, "delar", **FEATURES | {"features": ["meetings"]})
     answer(client, "kontrollera", password=PASSWORD, again=PASSWORD)
 
-    assert [body.name for body in queries.bodies(db_session)] == ["Förbundsstyrelsen"]
+    assert [body.name for body in queries.list_bodies(db_session)] == ["Förbundsstyrelsen"]
 
 
 def test_what_was_typed_is_kept_between_the_steps(client: HtmlClient) -> None:

@@ -29,7 +29,7 @@ class TestNoticeBoards:
         assert client.post("/forbundet/anslagstavlor/ny", data=form).status_code == 303
         again = client.post("/forbundet/anslagstavlor/ny", data=form)
         assert again.words.count("Det finns redan en anslagstavla som heter Kommunhuset.") == 2
-        boards = queries.notice_boards(db_session)
+        boards = queries.list_notice_boards(db_session)
         assert [(b.name, b.digital) for b in boards] == [
             ("Digital anslagstavla", True),
             ("Kommunhuset", False),
@@ -39,8 +39,8 @@ class TestNoticeBoards:
         assert client.post(address, data=taken).status_code == 422
         ended = client.get(address).form() | {"ended_on": "2017-02-14"}
         assert client.post(address, data=ended).status_code == 303
-        assert len(queries.notice_boards(db_session, date(2017, 2, 15))) == 1
-        assert len(queries.notice_boards(db_session, date(2017, 2, 14))) == 2
+        assert len(queries.list_notice_boards(db_session, date(2017, 2, 15))) == 1
+        assert len(queries.list_notice_boards(db_session, date(2017, 2, 14))) == 2
 
     def test_an_unknown_board_is_not_found(self, client: HtmlClient, office: Actor) -> None:
         assert client.get("/forbundet/anslagstavlor/999").status_code == 404
@@ -63,7 +63,7 @@ class TestSettings:
         assert "6 kap. 35 § kommunallagen" in page.words
         client.post("/forbundet/installningar", data=page.form())
         assert db_session.scalars(select(Setting)).all() == []
-        assert queries.charter(db_session) == Charter()
+        assert queries.get_charter(db_session) == Charter()
 
     def test_what_differs_is_stored_and_going_back_removes_it(
         self, client: HtmlClient, db_session: Session, office: Actor
@@ -71,7 +71,7 @@ class TestSettings:
         form = client.get("/forbundet/installningar").form()
         other = form | {"summons_days": "10", "decision_first": "y", "opening_items": "Ett\r\nTvå"}
         assert client.post("/forbundet/installningar", data=other).status_code == 303
-        charter = queries.charter(db_session)
+        charter = queries.get_charter(db_session)
         assert (charter.summons_days, charter.decision_first) == (10, True)
         assert charter.opening_items == "Ett\nTvå"
         page = client.get("/forbundet/installningar")
@@ -79,10 +79,10 @@ class TestSettings:
         assert client.post("/forbundet/installningar", data=other).status_code == 303
         one = form | {"summons_days": "10", "version": page.value("version")}
         assert client.post("/forbundet/installningar", data=one).status_code == 303
-        assert queries.charter(db_session) == Charter(summons_days=10)
+        assert queries.get_charter(db_session) == Charter(summons_days=10)
         form["version"] = client.get("/forbundet/installningar").value("version")
         assert client.post("/forbundet/installningar", data=form).status_code == 303
-        assert queries.charter(db_session) == Charter()
+        assert queries.get_charter(db_session) == Charter()
 
     def test_an_older_page_says_what_it_would_undo_before_it_does(
         self, client: HtmlClient, db_session: Session, office: Actor
@@ -94,9 +94,9 @@ class TestSettings:
         page = client.post("/forbundet/installningar", data=form | later)
         assert "”Kallelse senast” har ändrats till ”10” sedan du öppnade sidan" in page.words
         assert "har ändrats till ”Ja”" not in page.words
-        assert queries.charter(db_session).summons_days == 10
+        assert queries.get_charter(db_session).summons_days == 10
         client.post("/forbundet/installningar", data=page.form() | {"summons_days": "10"})
-        assert queries.charter(db_session) == Charter(
+        assert queries.get_charter(db_session) == Charter(
             summons_days=10, group_days=9, decision_first=True
         )
 
@@ -107,7 +107,7 @@ class TestSettings:
         assert form["case_pattern"] == "{år}/{nummer:4}"
         other = form | {"case_pattern": "SF-{år}-{nummer:3}"}
         assert client.post("/forbundet/installningar", data=other).status_code == 303
-        assert queries.charter(db_session).case_pattern == "SF-{year}-{serial:03d}"
+        assert queries.get_charter(db_session).case_pattern == "SF-{year}-{serial:03d}"
         assert "Förvalt: {år}/{nummer:4}" in client.get("/forbundet/installningar").words
 
     def test_a_setting_that_nothing_could_work_with_is_refused(
@@ -127,4 +127,4 @@ class TestSettings:
         moment = clock.move(hours=0)
         db_session.add(Setting(name="avskaffad", value=1, changed_at=moment))
         db_session.flush()
-        assert queries.charter(db_session) == Charter()
+        assert queries.get_charter(db_session) == Charter()

@@ -99,7 +99,9 @@ def test_the_tabs_share_the_cases_between_them(office, db_session, world, case):
     services.close_case(db_session, actor=None, case_id=closed.id)
     meeting = meetings.create_meeting(db_session, world).case
     new, registered = (
-        queries.case(db_session, applications.create_application(db_session, state=state).case_id)
+        queries.get_case(
+            db_session, applications.create_application(db_session, state=state).case_id
+        )
         for state in (ApplicationState.SUBMITTED, ApplicationState.REGISTERED)
     )
     every = [case, closed, meeting, new, registered]
@@ -158,7 +160,7 @@ def test_lists_and_cases_cost_the_same_however_long_they_are(office, db_session,
 def office_person(session) -> int:
     from app.association.organisation import queries as organisation
 
-    return organisation.office_at(session, date(2017, 2, 15))[0].person_id
+    return organisation.list_office_seats(session, date(2017, 2, 15))[0].person_id
 
 
 def test_a_case_is_opened_from_the_page(office, db_session):
@@ -304,7 +306,7 @@ def test_one_empty_file_is_refused_and_nothing_is_kept(office, db_session, case)
     assert page.status_code == 422
     assert "brev.docx är tom" in page.words
     assert "Välj filerna igen" in page.words
-    assert queries.records(db_session, case.id) == []
+    assert queries.list_records(db_session, case.id) == []
 
 
 def test_a_received_message_is_kept_as_it_came(office, case):

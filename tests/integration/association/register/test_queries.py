@@ -38,7 +38,7 @@ def three(db_session, clock):
 
 
 def found(session, **values) -> list[str]:
-    return [row.heading for row in queries.cases(session, CaseFilter(**values))]
+    return [row.heading for row in queries.list_cases(session, CaseFilter(**values))]
 
 
 OLD, CLOSED, NEW = "Årsredovisning 2015", "Ansökan [ESF] 100 %", "Sammanträde"
@@ -78,7 +78,7 @@ def test_cases_are_found(db_session, three, values, expected):
 
 
 def test_a_list_row_tells_how_many_records_there_are_and_how_many_came_late(db_session, three):
-    rows = queries.cases(db_session, CaseFilter())
+    rows = queries.list_cases(db_session, CaseFilter())
 
     assert [(row.records, row.late) for row in rows] == [(1, 1), (0, 0), (0, 0)]
 
@@ -89,7 +89,7 @@ def test_cases_come_a_page_at_a_time(db_session, clock, monkeypatch):
         services.open_case(db_session, actor=None, heading=f"Ärende {n}")
 
     pages = [
-        [row.heading for row in queries.cases(db_session, CaseFilter(), page=page)]
+        [row.heading for row in queries.list_cases(db_session, CaseFilter(), page=page)]
         for page in (1, 2, 3, 4)
     ]
 
@@ -102,21 +102,21 @@ def test_cases_come_a_page_at_a_time(db_session, clock, monkeypatch):
 
 
 def test_the_years_go_from_the_newest_to_the_oldest(db_session, three):
-    assert queries.years(db_session) == (2017, 2016)
+    assert queries.list_case_years(db_session) == (2017, 2016)
 
 
 def test_an_empty_register_has_no_years(db_session):
-    assert queries.years(db_session) == ()
+    assert queries.list_case_years(db_session) == ()
 
 
 def test_a_case_is_found_by_its_number(db_session, three):
-    assert queries.case_by_number(db_session, "2016/0001").heading == OLD
+    assert queries.get_case_by_number(db_session, "2016/0001").heading == OLD
     with pytest.raises(NotFound):
-        queries.case_by_number(db_session, "2016/0002")
+        queries.get_case_by_number(db_session, "2016/0002")
 
 
 def test_what_is_not_there_is_not_found(db_session, three):
     with pytest.raises(NotFound):
-        queries.case(db_session, 999)
+        queries.get_case(db_session, 999)
     with pytest.raises(NotFound):
-        queries.record(db_session, case_id=three[0].id, serial=1)
+        queries.get_record(db_session, case_id=three[0].id, serial=1)

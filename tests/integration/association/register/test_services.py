@@ -99,7 +99,7 @@ def test_rule_o9_two_who_open_cases_at_once_never_get_the_same_number(app, db_se
     for thread in threads:
         thread.join()
 
-    numbers = [found.number for found in list(queries.standing(db_session))]
+    numbers = [found.number for found in list(queries.list_unvoided_cases(db_session))]
     assert sorted(numbers) == [f"2017/{n:04d}" for n in range(1, 41)]
 
 
@@ -134,7 +134,10 @@ def test_a_case_is_found_by_the_number_that_it_got_before_the_pattern_was_change
     db_session.add(Setting(name="case_pattern", value=pattern, changed_at=kernel_clock.now()))
     newer = services.open_case(db_session, actor=actor, heading="Ny")
 
-    found = [queries.sought(db_session, typed) for typed in ("Dnr 2017/1", "2017/2", newer.number)]
+    found = [
+        queries.resolve_search_text(db_session, typed)
+        for typed in ("Dnr 2017/1", "2017/2", newer.number)
+    ]
 
     assert found == [older.number, newer.number, newer.number]
 
@@ -203,7 +206,7 @@ def test_two_who_edit_the_same_case_are_both_told(db_session, actor, case):
 def test_a_case_is_closed_and_opened_again(db_session, actor, case):
     services.close_case(db_session, actor=actor, case_id=case.id)
     assert case.state is CaseState.CLOSED
-    assert queries.cases(db_session, queries.CaseFilter(state=CaseState.OPEN)) == []
+    assert queries.list_cases(db_session, queries.CaseFilter(state=CaseState.OPEN)) == []
     register(db_session, actor, case)
     with pytest.raises(DomainError):
         services.close_case(db_session, actor=actor, case_id=case.id)
@@ -264,7 +267,7 @@ def test_a_record_keeps_its_files_once_and_in_order(db_session, actor, case):
 
     register(db_session, actor, case, file_version_ids=[second, first, second])
 
-    [row] = queries.records(db_session, case.id)
+    [row] = queries.list_records(db_session, case.id)
     assert [file.filename for file in row.files] == ["b.pdf", "a.pdf"]
 
 
@@ -273,11 +276,13 @@ def test_a_file_is_found_only_through_its_own_record(db_session, actor, case):
     register(db_session, actor, case, file_version_ids=[file_id])
     register(db_session, actor, case)
 
-    found = queries.record_file(db_session, case_id=case.id, serial=1, file_version_id=file_id)
+    found = queries.get_record_file(db_session, case_id=case.id, serial=1, file_version_id=file_id)
     assert found.filename == "a.pdf"
     for serial, wanted in ((2, file_id), (1, file_id + 1), (3, file_id)):
         with pytest.raises(NotFound):
-            queries.record_file(db_session, case_id=case.id, serial=serial, file_version_id=wanted)
+            queries.get_record_file(
+                db_session, case_id=case.id, serial=serial, file_version_id=wanted
+            )
 
 
 @pytest.mark.both_databases
@@ -288,8 +293,8 @@ def test_rule_o1_a_record_registered_too_late_is_marked(db_session, actor, case,
     clock.stop("2017-02-16T00:30")
     register(db_session, actor, case, dated=date(2017, 2, 14))
 
-    assert [row.days_late for row in queries.records(db_session, case.id)] == [0, 2, 0, 1]
-    assert [row.late for row in queries.cases(db_session, queries.CaseFilter())] == [2]
+    assert [row.days_late for row in queries.list_records(db_session, case.id)] == [0, 2, 0, 1]
+    assert [row.late for row in queries.list_cases(db_session, queries.CaseFilter())] == [2]
 
 
 def test_rule_o3_marks_are_put_on_and_taken_off_and_the_log_keeps_both(db_session, actor, case):
@@ -297,7 +302,7 @@ def test_rule_o3_marks_are_put_on_and_taken_off_and_the_log_keeps_both(db_sessio
 
     services.mark_case(db_session, actor=actor, case_id=case.id, mark=MARK)
     services.mark_case(db_session, actor=actor, case_id=case.id, serial=1, mark=MARK)
-    [row] = queries.records(db_session, case.id)
+    [row] = queries.list_records(db_session, case.id)
     assert (row.provision, row.authority, row.marked_on) == (
         "26 kap. 1 § OSL",
         "Förbundet",
@@ -364,7 +369,7 @@ def test_rule_o4_the_years_log_holds_what_was_done_in_order(db_session, actor, c
     services.close_case(db_session, actor=actor, case_id=case.id)
 
     def log(year: int) -> list[str]:
-        return [entry.action for entry in queries.log(db_session, year=year)]
+        return [entry.action for entry in queries.list_log_entries(db_session, year=year)]
 
     assert log(2017) == ["registry.open_case", "registry.register_record"]
     assert log(2018) == ["case.close"]
@@ -382,7 +387,7 @@ def test_a_decision_is_registered_in_its_case(db_session, actor, case):
         file_version_id=stored(db_session, actor),
     )
 
-    [row] = queries.records(db_session, case.id)
+    [row] = queries.list_records(db_session, case.id)
     assert (row.direction, row.dated) == (RecordDirection.INTERNAL, date(2016, 11, 18))
     assert row.content == "Beslut § 62, Styrelsen 2016-11-18"
     assert [file.filename for file in row.files] == ["a.pdf"]
@@ -399,5 +404,5 @@ def test_a_decision_without_a_file_is_recorded_too(db_session, actor, case):
         paragraph_label="§ 68",
     )
 
-    [row] = queries.records(db_session, case.id)
+    [row] = queries.list_records(db_session, case.id)
     assert (row.files, row.registered_by) == ((), "Klubba")

@@ -52,7 +52,7 @@ def test_rule_f17_k16_each_kind_and_year_is_numbered_by_itself(world, decide):
 def test_a_decision_is_registered_in_its_case_with_its_document(db_session, decide):
     made = decide(background="Tre lokaler har jämförts.")
 
-    (record,) = register.records(db_session, made.case_id)
+    (record,) = register.list_records(db_session, made.case_id)
     assert record.content == "Delegationsbeslut 1/2017, Hyra av lokal"
     assert [file.filename for file in record.files] == ["Delegationsbeslut 1-2017.docx"]
     assert made.case.heading == "Hyra av lokal"

@@ -129,7 +129,7 @@ def test_rule_pc_all_answers_decide_and_the_votes_are_printed(
     assert [row["sak"] for row in said["svar"]] == ["Ja", "Ja", "Ja", "Ja", "Nej"]
     assert said["yttranden"] == [f"{last.person.name}: Inom kommunens egen ram."]
     assert said["att"] == ["bevilja 180 000 kr"]
-    (record,) = register.records(db_session, found.case_id)
+    (record,) = register.list_records(db_session, found.case_id)
     assert record.content == "Per capsulam 1/2017, Medfinansiering av föräldrakurs"
     assert sealing.find_export(db_session, found.file_version_id, sealed=True) is not None
     rows = agenda_queries.waiting(db_session, body_id=world.board.id, day=date(2017, 2, 24))

@@ -347,7 +347,9 @@ def test_what_cites_a_decision_gets_the_address_of_its_published_paragraph(
     case_id = next(
         one.case_id for one in cycle.facts(db_session, meeting).paragraphs if one.case_id
     )
-    [record] = [one for one in register.records(db_session, case_id) if "Beslut" in one.content]
+    [record] = [
+        one for one in register.list_records(db_session, case_id) if "Beslut" in one.content
+    ]
     label = record.content.partition("Beslut ")[2].partition(",")[0]
     cited = {DecisionCited(record.id, label)}
 

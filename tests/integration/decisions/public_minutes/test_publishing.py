@@ -203,7 +203,7 @@ def test_rule_o3_a_mark_in_the_register_asks_and_a_new_one_asks_again(
 ):
     meeting = minutes("Ingenting.")
     number = services.gather(db_session, meeting.id).data["paragrafer"][PLACE]["dnr"]
-    case = register_queries.case_by_number(db_session, number)
+    case = register_queries.get_case_by_number(db_session, number)
 
     def mark(provision):
         register.mark_case(

@@ -29,7 +29,9 @@ def test_contributions_are_requested_in_parts_registered_mailed_and_received(des
     assert (mail.recipient, len(mail.attachments)) == ("kassa@norrsele.example", 1)
     assert "100\xa0000\xa0kr" in mail.body
     found = queries.contribution_year(desk.session, 2018)
-    assert [one.direction for one in register.records(desk.session, found.case_id)] == ["out"] * 3
+    assert [one.direction for one in register.list_records(desk.session, found.case_id)] == [
+        "out"
+    ] * 3
     home, entry = f"/bidrag/2018/medlemmar/{last}", found.contributions[-1].entries[0]
     letter = docx.Document(
         io.BytesIO(desk.client.get(f"{home}/poster/{entry.id}/begaran.docx").data)

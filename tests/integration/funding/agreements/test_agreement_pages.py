@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import select
 
 from app.association.accounts.models import Person
-from app.association.organisation.queries import charter as get_charter
+from app.association.organisation.queries import get_charter
 from app.association.organisation.services import change_settings
 from app.funding.agreements import queries
 from app.funding.agreements import services as agreement_services

@@ -86,7 +86,7 @@ def test_the_chair_accepts_with_her_own_login_and_can_leave(
     for other in (new_client(), client):
         assert other.post(link, data=NEW_LOGIN).status_code == 422
     assert queries.writers(db_session, application.id) == {fatima.id}
-    assert accounts.user(db_session, world.chair.id).password_hash == password_hash
+    assert accounts.get_user(db_session, world.chair.id).password_hash == password_hash
 
     chair = as_user(world.chair)
     assert chair.post(link).status_code == 303
@@ -113,9 +113,9 @@ def test_the_office_and_closed_logins_get_nothing_and_the_inviter_cannot_tell(
 def test_an_invited_address_stays_with_its_owner(db_session, invite, new_client):
     lisbet = people.create_person(db_session, "Lisbet Stenvik", email="lisbet@alvby.example")
     link = invite(lisbet.email)
-    assert accounts.user_by_email(db_session, lisbet.email) is None
+    assert accounts.find_user_by_email(db_session, lisbet.email) is None
     new_client().post(link, data=NEW_LOGIN)
-    assert accounts.user_by_email(db_session, lisbet.email).person.name == "Lisbet Stenvik"
+    assert accounts.find_user_by_email(db_session, lisbet.email).person.name == "Lisbet Stenvik"
 
 
 @pytest.mark.parametrize("ending", ["declined", "withdrawn", "expired", "sender left"])
@@ -134,7 +134,7 @@ def test_an_ended_invitation_cannot_be_accepted(
         add_part(db_session, application, people.create_person(db_session), WriterPart.SUBMIT)
         client.post(f"{page}/{fatima.id}/ta-bort")
     assert new_client().post(link, data=NEW_LOGIN).status_code == 410
-    assert accounts.user_by_email(db_session, ARVID) is None
+    assert accounts.find_user_by_email(db_session, ARVID) is None
 
 
 def test_the_email_holds_nothing_that_a_stranger_typed_and_is_deleted(

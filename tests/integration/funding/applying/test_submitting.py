@@ -84,7 +84,7 @@ class TestSubmit:
         assert made.number == 1
         assert made.sha256 == fingerprint(made.content)
         assert made.content["sections"] == full_answers()
-        (record,) = register.records(db_session, application.case_id)
+        (record,) = register.list_records(db_session, application.case_id)
         assert record.counterpart == "Medlefors folkhögskola"
         assert [file.filename for file in record.files] == ["Ansökan Vägen vidare.docx"]
         (mail,) = outbox()
@@ -129,7 +129,7 @@ class TestSubmit:
         assert refused.value.details["reasons"] == ["application.incomplete"]
         assert application.state is ApplicationState.DRAFT
         assert application.case_id is None
-        assert list(register.standing(db_session)) == []
+        assert list(register.list_unvoided_cases(db_session)) == []
         assert outbox() == []
 
     def test_rule_f5_the_office_may_overrule_that_two_party_types_are_needed(
@@ -217,7 +217,7 @@ class TestFreeze:
         (file,) = made.content["files"]
         assert file["filename"] == "avsikt.pdf"
         assert len(file["sha256"]) == 64
-        (record,) = register.records(db_session, application.case_id)
+        (record,) = register.list_records(db_session, application.case_id)
         assert len(record.files) == 2
 
     def test_a_draft_is_printed_with_its_mark_and_the_same_all_day(self, db_session, fatima):
@@ -245,7 +245,7 @@ class TestOnPaper:
             received_on=date(2017, 2, 10),
             scan=self.scan(),
         )
-        (record,) = register.records(db_session, application.case_id)
+        (record,) = register.list_records(db_session, application.case_id)
         assert record.dated == date(2017, 2, 10)
         assert [file.filename for file in record.files][-1] == "ansokan.pdf"
         assert application.submitted_at.date() == date(2017, 2, 10)

@@ -83,7 +83,7 @@ class TestWithdraw:
             reason="Vi hittade annan finansiering.",
         )
         assert application.state is ApplicationState.WITHDRAWN
-        records = register.records(db_session, application.case_id)
+        records = register.list_records(db_session, application.case_id)
         assert "Återtagande av ansökan: Vi hittade annan finansiering." in {
             record.content for record in records
         }

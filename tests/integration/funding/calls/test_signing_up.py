@@ -117,7 +117,7 @@ class TestTheLink:
         assert application.call_id == call.id
         (member,) = db_session.scalars(select(Collaborator))
         assert member.person.name == "Fatima Hadad"
-        seats = organisation.seats_of_person(db_session, member.person_id, kernel_clock.today())
+        seats = organisation.get_person_roles(db_session, member.person_id, kernel_clock.today())
         assert seats == {(Role.APPLICANT, None)}
 
         chosen = client.get(gone_on.headers["Location"]).form()

@@ -6,7 +6,7 @@ import pytest
 
 from app.association.accounts.models import User
 from app.association.organisation.models import Setting
-from app.association.reminders.services import send_due
+from app.association.reminders.services import send_due_reminders
 from app.funding.approvers import services as approvers
 from app.funding.payments import queries
 from app.funding.payments.services import adjusting
@@ -63,7 +63,7 @@ def test_rule_back_unused_money_is_claimed_and_the_frame_gets_its_room(desk, out
     assert desk.frame == 80_000
     desk.on("2018-03-12")
     desk.enter("aterbetalning", staff="4 000", day="2018-03-12")
-    send_due(desk.session)
+    send_due_reminders(desk.session)
     assert "tillbaka 6 000 kr till bankgiro 670-6600" in " ".join(outbox()[-1].body.split())
     assert "Avsluta Vägen vidare" not in desk.clerk.get("/oversikt").words
     assert "ska betalas tillbaka" not in desk.enter("aterbetalning", day="2018-03-12")

@@ -15,7 +15,7 @@ from sqlalchemy.exc import DBAPIError
 from app.association.organisation.models import Seat
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality
-from app.association.reminders.services import send_due
+from app.association.reminders.services import send_due_reminders
 from app.funding.payments import queries
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.services import adjusting, requesting
@@ -131,7 +131,7 @@ def test_rule_pay_an_office_of_one_has_the_chair(desk, outbox):
     desk.step(desk.director, "send")
     assert desk.world.chair.person.name in desk.step(desk.director, "check").words
     desk.on("2017-04-10")
-    send_due(desk.session)
+    send_due_reminders(desk.session)
     asked = [one.recipient for one in outbox() if one.heading.startswith("Attestera")]
     assert asked.count(desk.world.chair.person.email) == 2
     assert "Attestera rekvisition 1" in desk.chair.get(desk.home).words

@@ -13,7 +13,7 @@ from app.association.accounts.models import Totp
 from app.association.accounts.services import PersonFacts, factors
 from app.association.organisation import services as organisation
 from app.association.organisation.models import Seat
-from app.association.organisation.queries import every_seat_of
+from app.association.organisation.queries import list_person_seats
 from app.funding.approvers import queries, services
 from app.funding.payments.domain import Asked, RequestState
 from app.funding.payments.services import requesting
@@ -118,7 +118,7 @@ def test_whoever_gave_the_owner_a_login_leaves_a_new_account_to_the_approver(des
 def test_a_login_cannot_shed_its_giver_by_changing_seats(desk, give_login):
     double = give_login(desk.clerk)
     actor = desk.actors[double]
-    (given,) = every_seat_of(desk.session, actor.person_id)
+    (given,) = list_person_seats(desk.session, actor.person_id)
     own = organisation.SeatValues(actor.person_id, Role.DIRECTOR, date(2017, 1, 1))
     organisation.add_seat(desk.session, actor=actor, values=own)
     desk.session.delete(desk.session.get_one(Seat, given.id))

@@ -184,7 +184,7 @@ def test_the_report_says_who_was_there_and_where_the_group_stands(db_session, wo
         "Nästa möte är i april.",
     ):
         assert words in text.replace("\u00a0", " ")
-    contents = [r.content for r in register.records(db_session, application.case_id)]
+    contents = [r.content for r in register.list_records(db_session, application.case_id)]
     assert "Rapport från LSG 2017-02-10" in contents
 
 

@@ -84,7 +84,7 @@ def test_a_reminder_has_its_own_link_and_no_secret_is_stored(
     client, db_session, world, application
 ):
     key = ("preparation", standing(db_session, application).id)
-    reminders.send(db_session, actor=office(world), keys=[key])
+    reminders.send_reminders(db_session, actor=office(world), keys=[key])
     urls = list_links(db_session)
     assert [client.get(url).status_code for url in urls] == [200, 200]
 

@@ -12,7 +12,7 @@ from sqlalchemy.exc import DBAPIError
 
 from app.association.accounts.models import EntryLink
 from app.association.register.models import Record
-from app.association.reminders.services import send_due
+from app.association.reminders.services import send_due_reminders
 from app.devtools.demo.reporting import invented
 from app.funding.applications.domain import WriterPart
 from app.funding.applications.models import Collaborator
@@ -234,7 +234,7 @@ def test_rule_late_reminders_go_before_on_and_after_the_day(
         for day in days:
             clock.stop(f"{month}-{day:02}T10:00")
             before = len(outbox())
-            send_due(db_session)
+            send_due_reminders(db_session)
             if len(outbox()) > before:
                 yield day
 
@@ -258,7 +258,7 @@ def test_rule_late_more_time_moves_lateness_and_reminders_but_not_the_period(
     def is_reminded(day):
         clock.stop(f"{day}T10:00")
         before = len(outbox())
-        send_due(db_session)
+        send_due_reminders(db_session)
         return len(outbox()) > before
 
     before = queries.schedule(db_session, found).periods

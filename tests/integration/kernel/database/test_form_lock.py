@@ -7,7 +7,7 @@ from threading import Event
 from sqlalchemy import text
 
 from app.association.organisation.forms.settings import SettingsForm
-from app.association.organisation.queries import charter
+from app.association.organisation.queries import get_charter
 
 SETTINGS = "/forbundet/installningar"
 WAITING_FOR_LOCK = text(
@@ -52,5 +52,5 @@ def test_two_who_save_different_settings_at_once_keep_both(
         may_save.set()
 
     assert [save.result().status_code for save in saves] == [303, 303]
-    stored = charter(db_session)
+    stored = get_charter(db_session)
     assert (stored.summons_days, stored.attestation_days) == (9, 16)

@@ -37,7 +37,7 @@ PROVISION = "28 kap. 12 § OSL"
 
 
 def turn(session, director, *, on):
-    charter = replace(organisation.charter(session), papers_by_link=on)
+    charter = replace(organisation.get_charter(session), papers_by_link=on)
     change_settings(session, actor=director, charter=charter)
 
 
@@ -229,7 +229,7 @@ def test_the_review_counts_those_who_cannot_log_in(db_session, world, director, 
     assert world.chair.person.family_name in office.get(href_of(page, "Bjud in")).words
     assert f"{SUMMONS}/egna-lankar" in {form.get("action") for form in page.tree.iter("form")}
     office.post(f"{SUMMONS}/egna-lankar")
-    assert organisation.charter(db_session).papers_by_link
+    assert organisation.get_charter(db_session).papers_by_link
     assert "kan inte logga in" not in office.get(SUMMONS).words
 
 

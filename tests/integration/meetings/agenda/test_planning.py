@@ -28,7 +28,7 @@ def values(meeting, **changed):
 
 
 def test_a_new_meeting_opens_a_case_and_gets_the_fixed_items(db_session, meeting):
-    case = register_queries.case(db_session, meeting.case_id)
+    case = register_queries.get_case(db_session, meeting.case_id)
     items = agenda.agenda(db_session, meeting.id)
 
     assert case.heading == "Styrelsens sammanträde 2017-02-24"
@@ -205,7 +205,7 @@ def test_the_case_follows_the_meeting_to_another_day_unless_it_has_a_name_of_its
         **values(meeting, held_on=date(2017, 2, 27)),
     )
 
-    assert register_queries.case(db_session, meeting.case_id).heading == afterwards
+    assert register_queries.get_case(db_session, meeting.case_id).heading == afterwards
 
 
 def begun(db_session, world, meeting):

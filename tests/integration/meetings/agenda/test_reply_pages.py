@@ -312,7 +312,7 @@ class TestWhoseSeatHasEnded:
     @pytest.fixture
     def former(self, db_session, world, summoned):
         user = world.board_users[2]
-        seats = organisation_queries.seats_at(
+        seats = organisation_queries.list_seats_on(
             db_session, body_id=summoned.body_id, day=summoned.held_on
         )
         (row,) = [seat for seat in seats if seat.person_id == user.person_id]

@@ -111,7 +111,8 @@ def test_another_body_may_meet_the_same_day_with_a_case_and_addresses_of_its_own
     assert other.day.slug == "2017-02-24-lsg"
     assert queries.meeting_on(db_session, MeetingDate.from_slug("2017-02-24-lsg")).id == other.id
     assert (
-        register_queries.case(db_session, other.case_id).heading == "LSG:s sammanträde 2017-02-24"
+        register_queries.get_case(db_session, other.case_id).heading
+        == "LSG:s sammanträde 2017-02-24"
     )
     assert queries.meeting_on(db_session, other.held_on).id == meeting.id
     assert queries.meeting_on(db_session, other.held_on, world.group.id).id == other.id

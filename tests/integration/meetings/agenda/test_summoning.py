@@ -62,7 +62,9 @@ def test_the_summons_is_frozen_with_its_data_and_registered_with_the_annexes(
     assert record.content == "Kallelse, sammanträde 2017-02-24"
     assert record.counterpart == "12 sammankallade"
     assert len(record.files) == 9
-    assert register_queries.case(db_session, seed.case_id).number == sent.file_version.data["dnr"]
+    assert (
+        register_queries.get_case(db_session, seed.case_id).number == sent.file_version.data["dnr"]
+    )
 
 
 def test_the_document_has_every_item_with_its_proposal_and_annexes(db_session, world, seed):

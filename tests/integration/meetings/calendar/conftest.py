@@ -13,7 +13,7 @@ from app.meetings.agenda import services as agenda_services
 @pytest.fixture
 def earlier(db_session, world, director):
     """Two meetings in 2016, one of which was cancelled before anybody was called."""
-    board = organisation.board(db_session)
+    board = organisation.get_board(db_session)
     return [
         agenda_services.create_meeting(
             db_session,

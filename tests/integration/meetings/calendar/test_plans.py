@@ -24,7 +24,7 @@ from app.meetings.calendar.services import DayFacts
 
 @pytest.fixture
 def board_id(db_session, world):
-    return organisation.board(db_session).id
+    return organisation.get_board(db_session).id
 
 
 @pytest.fixture

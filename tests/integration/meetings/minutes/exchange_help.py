@@ -21,8 +21,8 @@ Document = dict[str, Any]
 
 def emptied(app: Flask, session: Session, database: TestDatabase) -> Session:
     """Empty the database, recreate only the bodies and members, and return a session."""
-    bodies = [(body.name, body.kind) for body in organisation.bodies(session)]
-    members = [(m.name, m.party_type, m.position) for m in organisation.members(session)]
+    bodies = [(body.name, body.kind) for body in organisation.list_bodies(session)]
+    members = [(m.name, m.party_type, m.position) for m in organisation.list_members(session)]
     session.close()
     app.extensions["engine"].dispose()
     database.clean()

@@ -30,7 +30,7 @@ def committee(db_session, world, clock):
     create_seat(db_session, world.chair.person, Role.CHAIR, body=made)
     create_seat(db_session, world.director.person, Role.REGULAR, body=made)
     charter = replace(
-        organisation_queries.charter(db_session), decision_words="Styrelsen beslutar:"
+        organisation_queries.get_charter(db_session), decision_words="Styrelsen beslutar:"
     )
     organisation.change_settings(db_session, actor=make.director(world), charter=charter)
     db_session.commit()

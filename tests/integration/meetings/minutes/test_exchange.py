@@ -138,7 +138,7 @@ def test_rule_o4_what_arrived_is_registered_and_in_the_log(app, db_session, shar
     round_trip(app, db_session, shared_database)
 
     there = agenda_queries.meeting_on(db_session, HELD)
-    [record] = register.records(db_session, there.case_id)
+    [record] = register.list_records(db_session, there.case_id)
     assert record.content == "Sammanträdet 2016-11-18, inläst från fil"
     assert {"protokoll-2016-11-18.docx"} <= {file.filename for file in record.files}
 
@@ -167,7 +167,7 @@ def test_people_and_cases_that_are_here_already_are_not_made_again(
 
     chair = facts(session).attendees[0]
     assert chair.person_id == known.id
-    assert register.case_by_number(session, case["number"]).opened_on == date(2016, 1, 1)
+    assert register.get_case_by_number(session, case["number"]).opened_on == date(2016, 1, 1)
 
 
 def test_a_posted_meeting_is_written_as_attested_since_the_notice_stays(

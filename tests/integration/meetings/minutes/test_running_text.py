@@ -137,7 +137,7 @@ def test_the_minutes_that_release_1_froze_are_read_as_it_read_them(app, held, sh
     document["paragraphs"][0]["background"] = OLD
     session = emptied(app, held.session, shared_database)
     members = {one["member_organisation"] for one in document["attendance"]} - {None}
-    present = {member.name for member in organisation.members(session)}
+    present = {member.name for member in organisation.list_members(session)}
     session.add_all(
         MemberOrganisation(name=name, party_type="municipality", position=place)
         for place, name in enumerate(sorted(members - present), 100)

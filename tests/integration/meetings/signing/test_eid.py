@@ -74,7 +74,7 @@ def test_the_chair_signs_and_the_evidence_holds_without_the_provider(
     assert ("Jag justerar protokollet" in own_data, "BankID" in own_data) == (True, True)
     clock.move(days=4000)
     provider.set_scene(down="/eid")
-    attempts.delete_old(db_session)
+    attempts.delete_old_attempts(db_session)
     attempt = db_session.scalars(select(OutsideAttempt)).one()
     assert (attempt.continuation, attempt.pending_evidence) == ("", "")
     report = audit_chain.verify(db_session)
@@ -91,7 +91,7 @@ def test_changed_evidence_is_found(provider, chair, db_session):
     def describe(document=attempt.bound_to, **changes):
         changed = get_storage().put(json.dumps(evidence | changes).encode())
         logged = {"document_sha256": document, "evidence_sha256": changed}
-        return confirmations._describe_fault(logged)
+        return confirmations._describe_evidence_problem(logged)
 
     assert describe() == ""
     assert describe("0" * 64) == describe(salt="00") == "gäller ett annat dokument"

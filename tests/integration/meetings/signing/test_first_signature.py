@@ -9,10 +9,10 @@ from sqlalchemy import select
 
 from app.association.accounts import queries as accounts
 from app.association.accounts import services as account_services
-from app.association.accounts.domain import code_counter
+from app.association.accounts.domain import compute_totp_counter
 from app.association.accounts.models import Person, User
 from app.association.accounts.services.send_check import check_before_send
-from app.association.accounts.services.strong import code_at
+from app.association.accounts.services.strong import compute_totp_code
 from app.kernel.core.clock import now
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.services import freezing
@@ -53,7 +53,9 @@ def choose_password(client, link, password=PASSWORD):
 
 def sign(client, page, **changes):
     secret = page.tree.find(".//p[@class='secret-key']/code").text.replace(" ", "")
-    data = page.form(f"{PAGE}/forsta") | {"code": code_at(secret, code_counter(now()))}
+    data = page.form(f"{PAGE}/forsta") | {
+        "code": compute_totp_code(secret, compute_totp_counter(now()))
+    }
     return client.post(f"{PAGE}/forsta", data=data | changes)
 
 

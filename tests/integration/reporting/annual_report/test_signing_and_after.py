@@ -173,7 +173,7 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     for _ in range(2):
         office.post(f"{REPORT}/ansvarsfrihet/{ids[4]}", data={"do": "remove"})
     assert "Väntar på beslut från Norrsele kommun" in office.get(REPORT).words
-    contents = [one.content for one in register.records(db_session, found.case_id)]
+    contents = [one.content for one in register.list_records(db_session, found.case_id)]
     assert contents.count("Revisionsberättelse för 2016") == 2
     assert contents.count("Beslut om ansvarsfrihet för 2016") == 1
 

@@ -20,7 +20,7 @@ from tests.factories.people import create_world
 
 def test_the_log_of_a_year_says_what_was_changed(client, db_session, sign_in, clock):
     actor = cycle.office(create_world(db_session))
-    before = queries.charter(db_session)
+    before = queries.get_charter(db_session)
     raised = replace(before, move_percent=50, per_capsulam=True, closing_items="Övrigt")
     for charter in (raised, raised, before):
         services.change_settings(db_session, actor=actor, charter=charter)

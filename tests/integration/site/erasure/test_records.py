@@ -52,7 +52,7 @@ def test_a_record_is_erased_on_a_ground_with_two_factors_and_leaves_no_trace(
     assert db_session.scalars(select(Erasure)).all() == []
     assert office.post(address, data=answers).status_code == 303
 
-    (record,) = register_queries.records(db_session, letter.case_id)
+    (record,) = register_queries.list_records(db_session, letter.case_id)
     assert (record.serial, record.dated, record.files) == (1, date(2017, 2, 14), ())
     assert record.content == "Gallrad 2017-02-15 enligt gallringsbeslut: styrelsen 2017-01-20, § 4"
     assert [mail.recipient for mail in outbox()] == [world.chair.person.email]
@@ -72,7 +72,7 @@ def test_a_correction_changes_the_facts_and_the_log_quotes_no_wording(db_session
     assert office.post(address, data=facts | {"dated": "2017-02-13"}).status_code == 303
     assert office.post(address, data=facts | {"content": "Från en äldre sida"}).status_code == 422
 
-    (record,) = register_queries.records(db_session, letter.case_id)
+    (record,) = register_queries.list_records(db_session, letter.case_id)
     assert (record.counterpart, record.content) == ("En deltagare", "Intyg")
     entry = audit_log.list_entries(db_session, letter.case)[0]
     assert entry.details == {"serial": 1, "changes": {"dated": ["2017-02-14", "2017-02-13"]}}

@@ -11,7 +11,7 @@ import pytest
 from sqlalchemy import func, select, text
 
 from app.association.register import queries as register
-from app.association.reminders.services import send_due
+from app.association.reminders.services import send_due_reminders
 from app.funding.applications.models import Application
 from app.funding.initiatives import queries
 from app.funding.payments import queries as payments
@@ -63,7 +63,7 @@ def test_they_count_at_once_raise_nothing_and_can_be_taken_back(
     assert "2024: 1 100 000 kr" in office.get("/ansokningar/ram").words
     assert "kom tidigare: Öppen ingång." in office.get("/rapporter/laget?ar=2025").words
     assert door not in payments.payments_missing(db_session)
-    send_due(db_session)
+    send_due_reminders(db_session)
     assert (outbox(), reports.behind(db_session, date(2025, 11, 3))) == ([], [])
     assert "Vägval Björkå finns redan" in bring(office, TEXT).words
 
@@ -208,5 +208,5 @@ def test_an_initiative_and_the_register_share_a_case_however_its_number_is_writt
         assert counters.get_last(db_session, "case:2025") == 7
 
     (one,) = queries.every(db_session)
-    assert list(register.standing(db_session)) == [one.case]
+    assert list(register.list_unvoided_cases(db_session)) == [one.case]
     assert one.case.heading == "Ansökan om Vägen"

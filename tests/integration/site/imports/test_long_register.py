@@ -8,7 +8,7 @@ from sqlalchemy.exc import OperationalError
 
 from app.association.register import queries as register
 from app.association.register import services as register_services
-from app.association.register.domain import series
+from app.association.register.domain import build_counter_name
 from app.association.register.models import Case
 from app.kernel.database import audit_log, counters, outages
 from app.site.imports.domain import moves
@@ -57,7 +57,7 @@ def test_cases_get_their_records_log_and_counters_and_can_be_taken_back(
     assert actions == ["open_case", "move_in", "close", "register_record", "register_record"]
     assert {entry.id for entry in entries} <= set(move.made["audit_entry"])
     assert len(audit_log.list_state_changes(db_session, cases[0])) == 1
-    assert counters.get_last(db_session, series(2015)) == 17
+    assert counters.get_last(db_session, build_counter_name(2015)) == 17
     with db_session.begin_nested() as attempt:
         record = register_services.register_record(
             db_session, actor=None, case_id=cases[0].id, content="Anteckning"
@@ -68,7 +68,7 @@ def test_cases_get_their_records_log_and_counters_and_can_be_taken_back(
     taking_back.take_back(db_session, actor=None, move_id=move.id)
 
     assert register.list_case_numbers(db_session) == []
-    assert counters.get_last(db_session, series(2015)) == 0
+    assert counters.get_last(db_session, build_counter_name(2015)) == 0
 
 
 def test_a_long_import_blocks_others_on_sqlite(db_session, office, monkeypatch):

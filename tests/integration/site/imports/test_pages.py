@@ -33,7 +33,7 @@ BO = "Bo Alm\tLedamot\tFK\tbo@fk.example\t2025-01-01\n"
 
 
 def names(session) -> list[str]:
-    return [one.name for one in accounts.people(session) if one.name != "Tuva Lindelöf"]
+    return [one.name for one in accounts.list_people(session) if one.name != "Tuva Lindelöf"]
 
 
 def test_the_board_is_seated_as_the_list_says_and_who_has_left_only_when_chosen(db_session, office):
@@ -44,8 +44,8 @@ def test_the_board_is_seated_as_the_list_says_and_who_has_left_only_when_chosen(
 
     assert "9 nya." in press(office, review).words
 
-    board = organisation.board(db_session).id
-    seats = {seat.name: seat for seat in organisation.seats_in(db_session, body_id=board)}
+    board = organisation.get_board(db_session).id
+    seats = {seat.name: seat for seat in organisation.list_body_seats(db_session, body_id=board)}
     assert len(seats) == len(names(db_session)) == 9
     kjell = seats["Kjell Ahlqvist"]
     assert (kjell.role, kjell.member_organisation, kjell.order_of_call, kjell.valid_to) == (
@@ -71,7 +71,7 @@ def test_one_answer_seats_a_table_without_roles_in_the_group(db_session, office)
     data = review.form() | {f"r{place}.role": "member", "do": f"same:{place}"}
     press(office, office.post(review.request.path, data=data, follow_redirects=True))
 
-    seats = organisation.seats_in(db_session, body_id=group.id)
+    seats = organisation.list_body_seats(db_session, body_id=group.id)
     assert {(s.name, s.role, s.member_organisation, s.valid_to) for s in seats} == {
         ("Lars Lövgren", Role.MEMBER, "Björkå kommun", None),
         ("Malin Lind", Role.MEMBER, "Arbetsförmedlingen", None),
@@ -105,7 +105,7 @@ def test_members_and_bodies_that_are_new_are_announced_and_added(db_session, off
 
     press(office, review)
 
-    seats = organisation.all_seats_at(db_session, date(2025, 11, 3))
+    seats = organisation.list_all_seats_on(db_session, date(2025, 11, 3))
     assert {(s.name, s.role, s.body_name, s.member_organisation) for s in seats[1:]} == {
         ("Åsa Ek", Role.MEMBER, "Beredningsgruppen", "Forsby kommun"),
         ("Bo Alm", Role.AUDITOR, None, None),
@@ -200,7 +200,7 @@ def test_what_builds_on_an_import_is_named_and_keeps_it(db_session, office):
     office.post(f"{second}/ta-tillbaka")
     assert office.get(f"{first}/ta-tillbaka").heading == "Ångra importen?"
 
-    bo, asa = (one.id for one in accounts.people(db_session)[:2])
+    bo, asa = (one.id for one in accounts.list_people(db_session)[:2])
     office.post("/forbundet/personer/bjud-in", data={"people": [bo]})
     change = f"/forbundet/personer/{asa}/andra"
     office.post(change, data=office.get(change).form() | {"title": "rektor"})
@@ -216,7 +216,10 @@ def test_the_next_person_does_not_inherit_the_events_of_one_who_was_taken_back(d
     office.post(f"{press(office, bring(office, text=HEAD + ASA)).request.path}/ta-tillbaka")
     press(office, bring(office, text=HEAD + BO))
 
-    assert "Åsa" not in office.get(f"/forbundet/personer/{accounts.people(db_session)[0].id}").words
+    assert (
+        "Åsa"
+        not in office.get(f"/forbundet/personer/{accounts.list_people(db_session)[0].id}").words
+    )
     assert "Ångrad" in office.get(START).words
 
 
@@ -259,7 +262,7 @@ def test_everybody_with_a_seat_and_an_address_is_invited_at_once(db_session, off
 
 
 def test_one_form_a_person_suggests_the_seat_that_comes_next(db_session, office):
-    board = organisation.board(db_session).id
+    board = organisation.get_board(db_session).id
     page = office.get(f"/forbundet/organ/{board}/personer/ny")
     for name, changed in (
         ("Ek", {"valid_from": "2023-01-01"}),
@@ -270,7 +273,7 @@ def test_one_form_a_person_suggests_the_seat_that_comes_next(db_session, office)
         page = office.post(page.request.full_path, data=data, follow_redirects=True)
 
     assert page.heading == "Styrelsen"
-    seats = organisation.seats_in(db_session, body_id=board)
+    seats = organisation.list_body_seats(db_session, body_id=board)
     assert {(s.name, s.role, s.member_organisation, s.order_of_call) for s in seats} == {
         ("Bo Ek", Role.REGULAR, "Arbetsförmedlingen", 0),
         ("Bo Alm", Role.SUBSTITUTE, "Arbetsförmedlingen", 1),

@@ -50,7 +50,9 @@ def take_back(client, saved):
 
 def next_paragraph(session) -> int:
     return (
-        counters.get_last(session, counter_name(series_of(organisation.board(session).id, 2025)))
+        counters.get_last(
+            session, counter_name(series_of(organisation.get_board(session).id, 2025))
+        )
         + 1
     )
 
@@ -112,7 +114,7 @@ def test_the_same_file_is_kept_once_and_a_signed_copy_beside_it(db_session, offi
 def test_only_those_who_read_the_bodys_minutes_find_them(db_session, office, new_client, sign_in):
     people.create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
     import_minutes(office, text="Protokoll, arbetsutskottet 2025-03-03\n§ 1 Lokalfrågan")
-    address, board = page_of(db_session), organisation.board(db_session)
+    address, board = page_of(db_session), organisation.get_board(db_session)
     person = people.create_person(db_session)
     people.create_seat(db_session, person, Role.REGULAR, body=board)
     member, auditor, anybody = new_client(), new_client(), new_client()
@@ -138,7 +140,7 @@ def test_rule_o3_a_secret_paragraph_stays_in_the_file_which_the_board_does_not_g
     )
     import_minutes(office, text=text)
     person = people.create_person(db_session)
-    people.create_seat(db_session, person, Role.REGULAR, body=organisation.board(db_session))
+    people.create_seat(db_session, person, Role.REGULAR, body=organisation.get_board(db_session))
     member = new_client()
     sign_in(member, people.create_login(db_session, person, password=None))
 
@@ -184,7 +186,7 @@ def test_a_scan_is_kept_with_four_facts_and_an_answer_about_secrecy(
     press(office, review, **{"0.held_on": "2025-02-14", "0.body": "styrelsen"})
 
     assert office.get(files_on(office.get(page_of(db_session)))[0]).data == scan.getvalue()
-    [record] = register.records(db_session, db_session.scalars(select(Case.id)).one())
+    [record] = register.list_records(db_session, db_session.scalars(select(Case.id)).one())
     assert bool(record.provision) is is_marked
     assert "avläst" not in office.get(page_of(db_session)).words
     assert next_paragraph(db_session) == 8
@@ -319,7 +321,7 @@ def test_the_register_keeps_its_numbers_and_the_next_one_follows(db_session, off
     assert "där det avslutades 2025-05-20" in page
     assert "för sent" not in page
     assert "#p4" in office.get("/diarium/nummer/2025-07", follow_redirects=True).text
-    assert register.case_by_number(db_session, "2025-13").confidentiality_provision
+    assert register.get_case_by_number(db_session, "2025-13").confidentiality_provision
     assert "Inget nytt" in move_in(office, PRINTED).words
     assert register_services.open_case(db_session, actor=None, heading="Nytt").number == "2025-14"
 
@@ -330,8 +332,8 @@ def test_a_later_list_adds_only_what_is_new_and_a_number_of_another_case_is_refu
     first = "2025/1;Remiss;Brev;2025-01-02;In;\n"
     move_in(office, text=HEAD + first)
     later = move_in(office, text=HEAD + first + "2025/1;Remiss;Svar;2025-02-02;Ut;Regionen\n")
-    case = register.case_by_number(db_session, "2025/1")
-    assert [one.counterpart for one in register.records(db_session, case.id)] == [
+    case = register.get_case_by_number(db_session, "2025/1")
+    assert [one.counterpart for one in register.list_records(db_session, case.id)] == [
         "Framgår inte",
         "Regionen",
     ]
@@ -345,25 +347,25 @@ def test_a_later_list_adds_only_what_is_new_and_a_number_of_another_case_is_refu
     assert "redan valt mönstret" in refused.words
 
     take_back(office, later)
-    assert [one.content for one in register.records(db_session, case.id)] == ["Brev"]
+    assert [one.content for one in register.list_records(db_session, case.id)] == ["Brev"]
 
 
 @pytest.mark.both_databases
 def test_rule_o7_what_is_taken_back_is_struck_and_can_come_again(db_session, office):
     saved = move_in(office, REGISTER, MINUTES, GRANTS, CALENDAR)
-    address, case = page_of(db_session), register.case_by_number(db_session, "2025-02")
+    address, case = page_of(db_session), register.get_case_by_number(db_session, "2025-02")
     assert audit_chain.seal_new_rows(db_session)
 
     assert take_back(office, saved).status_code == 200
 
     assert not audit_chain.verify(db_session).findings
     assert [office.get(one).status_code for one in (address, f"/diarium/{case.id}")] == [404, 404]
-    assert register.standing(db_session) == []
+    assert register.list_unvoided_cases(db_session) == []
     assert db_session.get_one(Case, case.id).struck_at
     assert "makulerade det importerade ärendet 2025-02" in office.get("/diarium/logg-2025.csv").text
     assert "Remiss" not in office.get("/sok?q=översyn").words + office.get("/diarium").words
     assert (next_paragraph(db_session), counters.get_last(db_session, "case:2025")) == (1, 0)
-    assert organisation.charter(db_session).case_pattern == "{year}/{serial:04d}"
+    assert organisation.get_charter(db_session).case_pattern == "{year}/{serial:04d}"
     assert "från {år}-{nummer:2} till {år}/{nummer:4}" in office.get("/forbundet").words
 
     move_in(office, PRINTED, MINUTES)
@@ -377,14 +379,14 @@ def test_numbers_given_since_stay_given_and_a_case_in_use_keeps_the_import(db_se
     assert counters.get_last(db_session, "case:2025") == 14
 
     saved = move_in(office, REGISTER)
-    case = register.case_by_number(db_session, "2025-07")
+    case = register.get_case_by_number(db_session, "2025-07")
     register_services.register_record(
         db_session, actor=None, case_id=case.id, content="Ny", dated=date(2025, 11, 3)
     )
 
     assert "2025-07 har fått en ny handling" in take_back(office, saved).words
     with pytest.raises(DomainError, match="built_on"):
-        register_services.strike(db_session, actor=None, case_ids=[case.id])
+        register_services.void_imported(db_session, actor=None, case_ids=[case.id])
 
 
 def test_two_meetings_of_a_day_stay_two_and_a_number_outside_any_series_is_kept(db_session, office):
@@ -392,7 +394,7 @@ def test_two_meetings_of_a_day_stay_two_and_a_number_outside_any_series_is_kept(
         import_minutes(office, text=f"Protokoll styrelsen 2025-02-14\n§ {number} Val")
     move_in(office, text=HEAD + "A;Avtal;Original;2025-01-02;Uppr;")
 
-    numbers = [case.number for case in register.standing(db_session)]
+    numbers = [case.number for case in register.list_unvoided_cases(db_session)]
     assert numbers == ["Protokoll 2025-02-14", "Protokoll 2025-02-14 (2)", "A"]
     assert legacy_minutes.cited(db_session, [day := date(2025, 2, 14)])[day, 2].heading == "Val"
 

@@ -102,7 +102,7 @@ def test_an_anonymous_request_is_a_task_from_its_first_day_until_it_is_answered(
     assert (message.recipient, list_attached(message)) == (BY_EMAIL["email"], [b"Hyra 4 500 kr"])
     assert "6 kap. 3 §" not in message.body
     assert (request.outcome, request.case.state) == (Outcome.GIVEN, CaseState.CLOSED)
-    records = register_queries.records(db_session, request.case_id)
+    records = register_queries.list_records(db_session, request.case_id)
     assert [(row.direction, row.counterpart) for row in records] == [
         ("in", "Anonym"),
         ("out", domain.REQUESTER),
@@ -198,7 +198,7 @@ def test_a_refusal_is_decided_in_word_and_appealed_to_kammarratten(
     assert request.steps == (Step.FORWARD,)
     assert office.get(page).status_code == 200
     office.post(page, data={"do": "forward"})
-    last = register_queries.records(db_session, request.case_id)[-1]
+    last = register_queries.list_records(db_session, request.case_id)[-1]
     assert (last.direction, last.counterpart) == ("out", DECISION["court"])
     assert (request.steps, request.case.state) == ((), CaseState.CLOSED)
     assert request.appeal_result is domain.AppealResult.FORWARDED
@@ -272,7 +272,7 @@ def test_a_queued_email_is_stopped_when_its_attachment_is_erased(
     erasure.erase_record(db_session, actor=director, record_id=lease.id, ground=GROUND)
 
     assert mail.claim_next(db_session) is None
-    bounces.send_again(db_session, actor=director, message_id=message.id)
+    bounces.resend_email(db_session, actor=director, message_id=message.id)
     assert list_attached(mail.claim_next(db_session)) == [b"Pris"]
 
 

@@ -172,7 +172,7 @@ def test_a_summons_goes_and_its_annexes_stay(db_session, world, dispose_all):
 
     dispose_all(Disposable.SUMMONSES)
 
-    (record,) = register_queries.records(db_session, meeting.case_id)
+    (record,) = register_queries.list_records(db_session, meeting.case_id)
     assert [file.is_erased for file in record.files] == [True] + [False] * 8
 
 

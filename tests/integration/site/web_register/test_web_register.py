@@ -54,7 +54,7 @@ def test_it_is_off_until_the_association_turns_it_on(
     assert stranger.get("/publikt-diarium").status_code == 404
     assert office.get(f"{REVIEW}.xlsx").data[:2] == b"PK"
 
-    charter = replace(organisation.charter(db_session), register_on_web=True)
+    charter = replace(organisation.get_charter(db_session), register_on_web=True)
     change_settings(db_session, actor=director, charter=charter)
 
     page = stranger.get("/publikt-diarium")
@@ -125,7 +125,7 @@ def test_a_correction_or_an_erasure_takes_the_words_off_the_web(
     erase_record(db_session, actor=director, record_id=erased.id, ground=ground)
 
     assert [row.content for row in queries.list_public_rows(db_session, 2017)] == ["Gallrad", ""]
-    charter = replace(organisation.charter(db_session), register_on_web=True)
+    charter = replace(organisation.get_charter(db_session), register_on_web=True)
     change_settings(db_session, actor=director, charter=charter)
     organisation.get_association(db_session).email = "kansli@forbundet.example"
     links = [link.get("href") for link in office.get("/publikt-diarium").tree.iter("a")]

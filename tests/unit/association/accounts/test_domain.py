@@ -7,11 +7,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from app.association.accounts.domain import (
-    device_words,
-    fold_email,
+    describe_device,
+    find_password_weakness,
     hash_token,
-    local_target,
-    password_weakness,
+    normalize_email,
+    sanitize_redirect_url,
     sort_key,
 )
 
@@ -60,7 +60,7 @@ def test_the_given_name_decides_between_namesakes_and_a_shorter_family_name_come
 
 
 def test_addresses_are_compared_in_lower_case_without_spaces() -> None:
-    assert fold_email("  Asa@Exempel.SE ") == "asa@exempel.se"
+    assert normalize_email("  Asa@Exempel.SE ") == "asa@exempel.se"
 
 
 def test_a_token_is_stored_as_its_sha256_only() -> None:
@@ -87,7 +87,7 @@ def test_a_token_is_stored_as_its_sha256_only() -> None:
     ],
 )
 def test_a_password_that_is_easy_to_guess_is_named_as_such(password: str, code: str | None) -> None:
-    assert password_weakness(password, ("Åsa", "Öberg", "asa.oberg@exempel.se")) == code
+    assert find_password_weakness(password, ("Åsa", "Öberg", "asa.oberg@exempel.se")) == code
 
 
 @pytest.mark.parametrize(
@@ -106,7 +106,7 @@ def test_a_password_that_is_easy_to_guess_is_named_as_such(password: str, code: 
     ],
 )
 def test_only_addresses_within_the_site_are_gone_to(text: str | None, target: str) -> None:
-    assert local_target(text, "/hem") == target
+    assert sanitize_redirect_url(text, "/hem") == target
 
 
 @pytest.mark.parametrize(
@@ -119,4 +119,4 @@ def test_only_addresses_within_the_site_are_gone_to(text: str | None, target: st
     ],
 )
 def test_a_browser_is_told_in_words_that_its_owner_knows(agent: str, words: str) -> None:
-    assert device_words(agent) == words
+    assert describe_device(agent) == words

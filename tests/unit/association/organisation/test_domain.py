@@ -12,17 +12,17 @@ from app.association.organisation.domain import (
     SETTING_NAMES,
     Charter,
     PartyType,
-    as_kept,
-    as_written,
-    differing,
-    term_end,
+    compute_term_end,
+    diff_from_defaults,
+    to_display_patterns,
+    to_stored_patterns,
 )
 from app.association.organisation.domain.seats import (
     SeatFacts,
     check_seat,
-    ending_soon,
-    organisation_number,
-    shortcomings,
+    group_ending_seats,
+    list_shortcomings,
+    normalize_organisation_number,
 )
 from app.association.organisation.domain.settings import BY_HEADING, SETTINGS, check_charter
 from app.kernel.core.actor import Role
@@ -59,7 +59,7 @@ def whole_board() -> list[SeatFacts]:
 
 
 def found(members: dict[int, tuple[str, PartyType]], seats: list[SeatFacts]) -> list[str]:
-    return [f"{s.rule}: {s.text}" for s in shortcomings(members, seats, Charter(), DAY)]
+    return [f"{s.rule}: {s.text}" for s in list_shortcomings(members, seats, Charter(), DAY)]
 
 
 def test_a_whole_association_lacks_nothing() -> None:
@@ -95,7 +95,7 @@ def test_rule_f9_as_many_substitutes_as_regulars() -> None:
 
 def test_rule_f13_vacant_seats_are_told_when_the_charter_says_how_many_there_are() -> None:
     charter = Charter(board_seats=6)
-    [line] = shortcomings(MEMBERS, whole_board(), charter, DAY)
+    [line] = list_shortcomings(MEMBERS, whole_board(), charter, DAY)
     assert (line.rule, line.text) == ("F13", "4 av styrelsens 6 ordinarie platser är besatta.")
 
 
@@ -142,7 +142,7 @@ def test_rule_f11_nobody_sits_beyond_the_term_of_office() -> None:
     ],
 )
 def test_rule_f11_a_term_is_four_years_from_the_first_of_april(start: date, last: date) -> None:
-    assert term_end(start, Charter()) == last
+    assert compute_term_end(start, Charter()) == last
 
 
 def test_a_seat_that_ends_before_it_starts_is_refused_beside_its_last_day() -> None:
@@ -190,14 +190,14 @@ def test_seats_meet_when_they_share_a_day() -> None:
             continue
         one = seat(1, Role.REGULAR, 1, valid_from=days[a], valid_to=days[b])
         other = seat(2, Role.REGULAR, 1, valid_from=days[c], valid_to=days[d])
-        assert one.meets(other) == bool(set(range(a, b + 1)) & set(range(c, d + 1)))
+        assert one.overlaps(other) == bool(set(range(a, b + 1)) & set(range(c, d + 1)))
         endless = replace(one, valid_to=None)
-        assert endless.meets(other) == other.meets(endless) == (d >= a)
+        assert endless.overlaps(other) == other.overlaps(endless) == (d >= a)
 
 
 @pytest.mark.parametrize("text", ["222000-0000", "2220000000", " 556036-0793 ", "212000–0142"])
 def test_a_right_organisation_number_is_written_with_its_hyphen(text: str) -> None:
-    number = organisation_number(text)
+    number = normalize_organisation_number(text)
     assert len(number) == 11
     assert number[6] == "-"
 
@@ -207,7 +207,7 @@ def test_a_right_organisation_number_is_written_with_its_hyphen(text: str) -> No
 )
 def test_a_wrong_check_digit_is_refused_beside_the_number(text: str) -> None:
     with pytest.raises(DomainError) as refused:
-        organisation_number(text)
+        normalize_organisation_number(text)
     assert refused.value.field == "organisation_number"
 
 
@@ -219,11 +219,11 @@ def test_every_setting_has_a_source() -> None:
 
 def test_the_defaults_are_settings_that_work() -> None:
     check_charter(Charter())
-    assert differing(Charter()) == {}
+    assert diff_from_defaults(Charter()) == {}
 
 
 def test_only_settings_that_differ_are_stored() -> None:
-    assert differing(Charter(summons_days=10)) == {"summons_days": 10}
+    assert diff_from_defaults(Charter(summons_days=10)) == {"summons_days": 10}
 
 
 @pytest.mark.parametrize(
@@ -266,14 +266,14 @@ def test_a_setting_that_nothing_could_work_with_is_refused_beside_its_field(
 def test_patterns_are_written_in_swedish_and_kept_as_they_are_formatted(
     kept: Charter, written: tuple[str, str]
 ) -> None:
-    shown = as_written(kept)
+    shown = to_display_patterns(kept)
     assert (shown.paragraph_pattern, shown.case_pattern) == written
-    assert as_kept(shown) == kept
+    assert to_stored_patterns(shown) == kept
 
 
 def test_an_unreadable_pattern_is_left_to_be_refused() -> None:
     wrong = replace(Charter(), paragraph_pattern="§ {nummer", case_pattern="{}/{annat}")
-    assert as_kept(wrong) == as_written(wrong) == wrong
+    assert to_stored_patterns(wrong) == to_display_patterns(wrong) == wrong
 
 
 @pytest.mark.parametrize("pattern", ["§ {number}/{year}", "Nvsf {number}", "§ {number:03d}"])
@@ -286,7 +286,7 @@ def test_rule_num_the_pattern_of_paragraph_numbers_is_the_associations_own(patte
 )
 def test_a_committee_speaks_for_itself(who):
     charter = Charter(decision_words=f"{who} beslutar:", proposal_words=f"{who} föreslås besluta:")
-    spoken = charter.spoken_by("Arbetsutskottet")
+    spoken = charter.adapt_to_body("Arbetsutskottet")
     assert spoken.decision_words == "Arbetsutskottet beslutar:"
     assert spoken.proposal_words == "Arbetsutskottet föreslås besluta:"
 
@@ -296,6 +296,8 @@ def test_rule_f11_nobody_is_to_be_appointed_after_one_who_has_a_successor():
     last = date(2019, 1, 31)
     leaving = [seat(member, Role.REGULAR, member, valid_to=last) for member in (1, 2)]
     heir = seat(9, Role.REGULAR, 2, valid_from=date(2019, 2, 1), valid_to=date(2023, 3, 31))
-    assert ending_soon([*leaving, heir], date(2019, 1, 15)) == {last: ["Person 1"]}
+    assert group_ending_seats([*leaving, heir], date(2019, 1, 15)) == {last: ["Person 1"]}
     late = replace(heir, valid_from=date(2019, 2, 2))
-    assert ending_soon([*leaving, late], date(2019, 1, 15)) == {last: ["Person 1", "Person 2"]}
+    assert group_ending_seats([*leaving, late], date(2019, 1, 15)) == {
+        last: ["Person 1", "Person 2"]
+    }

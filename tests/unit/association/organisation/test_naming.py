@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app.association.organisation.domain import in_text, whose
+from app.association.organisation.domain import format_genitive, format_mid_sentence
 
 
 @pytest.mark.parametrize(
@@ -18,4 +18,4 @@ from app.association.organisation.domain import in_text, whose
     ],
 )
 def test_a_body_is_said_without_its_short_name(name, said, owner):
-    assert (in_text(name), whose(in_text(name))) == (said, owner)
+    assert (format_mid_sentence(name), format_genitive(format_mid_sentence(name))) == (said, owner)

@@ -8,12 +8,12 @@ from app.association.organisation.domain import (
     BodyPattern,
     Charter,
     check_pattern,
-    differing,
-    filled,
-    pattern_as_kept,
-    pattern_as_written,
-    pattern_for,
-    renumbered,
+    diff_from_defaults,
+    fill_pattern,
+    find_body_pattern,
+    format_pattern_for_display,
+    list_reformatted_series,
+    parse_typed_pattern,
 )
 from app.kernel.core.errors import DomainError
 
@@ -36,12 +36,12 @@ CHARTER = Charter(paragraph_pattern="§ {number}", paragraph_patterns=PATTERNS)
     ],
 )
 def test_rule_num_a_bodys_own_pattern_holds_from_its_year(body_id, year, pattern):
-    assert CHARTER.pattern_of(body_id, year) == pattern
+    assert CHARTER.get_paragraph_pattern(body_id, year) == pattern
 
 
 def test_rule_num_what_no_pattern_of_its_own_says_follows_the_association():
-    assert pattern_for(PATTERNS, GROUP, 2026) is None
-    assert pattern_for((), BOARD, 2026) is None
+    assert find_body_pattern(PATTERNS, GROUP, 2026) is None
+    assert find_body_pattern((), BOARD, 2026) is None
 
 
 @pytest.mark.parametrize(
@@ -56,29 +56,31 @@ def test_rule_num_what_no_pattern_of_its_own_says_follows_the_association():
     ],
 )
 def test_rule_num_a_number_reads_as_the_pattern_says(pattern, text):
-    assert filled(pattern, "63", 2026) == text
+    assert fill_pattern(pattern, "63", 2026) == text
 
 
 def test_rule_num_only_series_that_would_read_in_another_way_are_renumbered():
     given = [(BOARD, 2024), (BOARD, 2026), (GROUP, 2026)]
 
-    assert renumbered(PATTERNS, PATTERNS, given) == []
-    assert renumbered(PATTERNS, PATTERNS[1:], given) == [(BOARD, 2026)]
+    assert list_reformatted_series(PATTERNS, PATTERNS, given) == []
+    assert list_reformatted_series(PATTERNS, PATTERNS[1:], given) == [(BOARD, 2026)]
     same = BodyPattern(BOARD, 2026, "§ {number}/{year}")
-    assert renumbered(PATTERNS, [*PATTERNS, same], given) == []
-    assert renumbered((), [BodyPattern(GROUP, 2020, "LSG {number}")], given) == [(GROUP, 2026)]
+    assert list_reformatted_series(PATTERNS, [*PATTERNS, same], given) == []
+    assert list_reformatted_series((), [BodyPattern(GROUP, 2020, "LSG {number}")], given) == [
+        (GROUP, 2026)
+    ]
 
 
 @pytest.mark.parametrize(
     "written", ["§ {nummer}/{år:2}", "{år}:{nummer:3}", "§ {nummer:x}", "§ {nummer}/{år:3}", "{år}"]
 )
 def test_rule_num_what_is_accepted_as_a_pattern_leaves_no_braces_in_a_number(written):
-    kept = pattern_as_kept(written)
+    kept = parse_typed_pattern(written)
     try:
         check_pattern("pattern", kept)
     except DomainError:
         return
-    assert not set("{}") & set(filled(kept, "1", 2026))
+    assert not set("{}") & set(fill_pattern(kept, "1", 2026))
 
 
 def test_rule_num_a_pattern_that_never_could_be_written_with_gives_way_to_another():
@@ -86,18 +88,18 @@ def test_rule_num_a_pattern_that_never_could_be_written_with_gives_way_to_anothe
         BodyPattern(BOARD, 2026, "§ {number:x}"),
         BodyPattern(BOARD, 2026, "§ {number}"),
     )
-    assert renumbered([broken], [mended], [(BOARD, 2026)]) == []
+    assert list_reformatted_series([broken], [mended], [(BOARD, 2026)]) == []
 
 
 def test_patterns_of_bodies_are_no_settings():
-    assert differing(CHARTER) == {}
+    assert diff_from_defaults(CHARTER) == {}
 
 
 def test_a_pattern_is_written_in_swedish():
-    kept = pattern_as_kept("§ {nummer}/{år}")
+    kept = parse_typed_pattern("§ {nummer}/{år}")
 
     assert kept == "§ {number}/{year}"
-    assert pattern_as_written(kept) == "§ {nummer}/{år}"
+    assert format_pattern_for_display(kept) == "§ {nummer}/{år}"
 
 
 @pytest.mark.parametrize(

@@ -7,8 +7,8 @@ import pytest
 from app.association.organisation.domain.numbers import (
     Numbered,
     NumberSeries,
-    check_next,
-    serial_in,
+    check_next_number,
+    parse_serial,
 )
 from app.kernel.core.errors import DomainError
 
@@ -17,12 +17,12 @@ from app.kernel.core.errors import DomainError
     "typed", ["14", "§ 14", "§14.", "2025-14", "Dnr 2025/0014", "14/2025", "14/25", "25:14"]
 )
 def test_the_serial_is_read_out_of_a_number_as_the_papers_have_it(typed):
-    assert serial_in(typed, 2025) == 14
+    assert parse_serial(typed, 2025) == 14
 
 
 @pytest.mark.parametrize("typed", ["fjorton", "2024-14", "14-16", "-14", "1 4", "2025-01-14"])
 def test_what_may_mean_something_else_is_not_guessed(typed):
-    assert serial_in(typed, 2025) is None
+    assert parse_serial(typed, 2025) is None
 
 
 @pytest.mark.parametrize(
@@ -30,9 +30,9 @@ def test_what_may_mean_something_else_is_not_guessed(typed):
 )
 def test_rule_num_the_next_number_is_above_those_in_use(wanted, code):
     series = NumberSeries("case:2025", Numbered.CASES, "Nästa", str)
-    check_next(series, 9, used=8)
+    check_next_number(series, 9, used=8)
 
     with pytest.raises(DomainError) as refusal:
-        check_next(series, wanted, used=8)
+        check_next_number(series, wanted, used=8)
 
     assert (refusal.value.code, refusal.value.field) == (f"association.number_{code}", "case_2025")

@@ -42,7 +42,7 @@ def refused(function, *args, **values) -> DomainError:
 def test_rule_o9_case_numbers_follow_the_associations_own_pattern(pattern: str, number: str):
     domain.check_case_pattern(pattern)
 
-    assert domain.case_number(pattern, year=2017, serial=3) == number
+    assert domain.format_case_number(pattern, year=2017, serial=3) == number
 
 
 @pytest.mark.parametrize(
@@ -79,13 +79,13 @@ def test_rule_o9_a_pattern_holds_only_plain_signs(pattern: str):
     st.integers(1, 10**6),
 )
 def test_a_number_can_be_read_back_by_its_pattern(pattern: str, year: int, serial: int):
-    number = domain.case_number(pattern, year=year, serial=serial)
+    number = domain.format_case_number(pattern, year=year, serial=serial)
 
-    assert domain.read_case_number(pattern, number) == (year, serial)
+    assert domain.parse_case_number(pattern, number) == (year, serial)
 
 
 def test_a_number_by_another_pattern_is_not_read():
-    assert domain.read_case_number("{year}/{serial:04d}", "SF-2017-3") is None
+    assert domain.parse_case_number("{year}/{serial:04d}", "SF-2017-3") is None
 
 
 def record(**values) -> RecordFacts:
@@ -138,14 +138,14 @@ LATE = [
 def test_rule_o1_what_came_or_went_is_registered_by_the_next_working_day(
     dated, registered_on, late, direction
 ):
-    assert domain.days_late(direction, dated=dated, registered_on=registered_on) == late
-    assert (registered_on <= domain.should_be_registered_by(dated)) == (late == 0)
+    assert domain.count_days_late(direction, dated=dated, registered_on=registered_on) == late
+    assert (registered_on <= domain.compute_registration_deadline(dated)) == (late == 0)
 
 
 def test_rule_o1_does_not_count_for_what_is_made_inside():
     day = date(2017, 1, 1)
 
-    assert domain.days_late(RecordDirection.INTERNAL, dated=day, registered_on=TODAY) == 0
+    assert domain.count_days_late(RecordDirection.INTERNAL, dated=day, registered_on=TODAY) == 0
 
 
 @given(st.dates(date(2000, 1, 1), date(2040, 1, 1)))
@@ -198,7 +198,7 @@ def test_every_state_direction_and_party_has_its_word():
 def test_only_what_changed_is_kept_for_the_log():
     before, after = {"a": "1", "b": "2"}, {"a": "1", "b": "3"}
 
-    assert domain.differences(before, after) == {"b": ["2", "3"]}
+    assert domain.diff_fields(before, after) == {"b": ["2", "3"]}
 
 
 def test_rule_o4_the_log_is_csv_that_a_spreadsheet_opens_without_running_it():
@@ -208,7 +208,7 @@ def test_rule_o4_the_log_is_csv_that_a_spreadsheet_opens_without_running_it():
         (at, "=1+1", "a", 'sade "nej; ja"', {}),
     ]
 
-    content = domain.log_as_csv(rows)
+    content = domain.format_log_csv(rows)
 
     assert content.startswith(b"\xef\xbb\xbf")
     assert content.decode("utf-8-sig").splitlines() == [
@@ -230,22 +230,22 @@ def test_rule_o4_the_log_is_csv_that_a_spreadsheet_opens_without_running_it():
     ],
 )
 def test_a_case_is_found_however_its_number_is_written(text):
-    assert domain.sought("{year}/{serial:04d}", text) == "2017/0003"
-    assert domain.sought("SF-{year}-{serial}", text) == "SF-2017-3"
+    assert domain.normalize_search_text("{year}/{serial:04d}", text) == "2017/0003"
+    assert domain.normalize_search_text("SF-{year}-{serial}", text) == "SF-2017-3"
 
 
 @pytest.mark.parametrize("text", ["2017-03", "Budget 2017", "2017"])
 def test_what_is_no_case_number_is_looked_for_as_it_stands(text):
-    assert domain.sought("{year}/{serial:04d}", text) == text
+    assert domain.normalize_search_text("{year}/{serial:04d}", text) == text
 
 
 def test_a_year_may_be_written_with_two_digits():
     pattern = "{serial}/{year:02d}"
 
     domain.check_case_pattern(pattern)
-    assert domain.case_number(pattern, year=2025, serial=14) == "14/25"
-    assert domain.read_case_number(pattern, "14/25") == (2025, 14)
-    assert domain.read_case_number(pattern, "14/2025") is None
+    assert domain.format_case_number(pattern, year=2025, serial=14) == "14/25"
+    assert domain.parse_case_number(pattern, "14/25") == (2025, 14)
+    assert domain.parse_case_number(pattern, "14/2025") is None
 
 
 def test_a_deadline_has_colour_only_when_the_office_must_act_or_the_day_has_passed():

@@ -6,7 +6,11 @@ from datetime import date, datetime, timedelta
 
 import pytest
 
-from app.association.reminders.domain import is_time, is_time_for_news, next_day
+from app.association.reminders.domain import (
+    compute_next_reminder_day,
+    is_digest_due,
+    is_reminder_due,
+)
 
 ASKED, DUE = date(2017, 2, 15), date(2017, 3, 1)
 BEFORE, AFTER = date(2017, 2, 26), date(2017, 3, 3)
@@ -14,7 +18,7 @@ DAYS = (-3, 2)
 
 
 def due(today: date, last: date | None = None, since: date = ASKED) -> bool:
-    return is_time(DAYS, since=since, due_on=DUE, last=last, today=today)
+    return is_reminder_due(DAYS, since=since, due_on=DUE, last_sent_on=last, today=today)
 
 
 @pytest.mark.parametrize(
@@ -41,7 +45,9 @@ def test_nobody_is_reminded_of_what_was_just_asked_or_just_reminded_of_by_hand()
 
 def test_the_next_day_is_told_and_is_a_working_day():
     def coming(today, last=None):
-        return next_day(DAYS, since=ASKED, due_on=DUE, last=last, today=today)
+        return compute_next_reminder_day(
+            DAYS, since=ASKED, due_on=DUE, last_sent_on=last, today=today
+        )
 
     assert coming(ASKED) == date(2017, 2, 27)  # the 26th is a Sunday
     assert coming(BEFORE) == date(2017, 2, 27)
@@ -55,6 +61,6 @@ def test_what_comes_together_is_told_together():
     def at(minutes):
         return noon + timedelta(minutes=minutes)
 
-    assert not is_time_for_news([noon, at(8)], at(12))
-    assert is_time_for_news([noon, at(8)], at(18))
-    assert is_time_for_news([noon, *(at(minute) for minute in range(5, 40, 5))], at(40))
+    assert not is_digest_due([noon, at(8)], at(12))
+    assert is_digest_due([noon, at(8)], at(18))
+    assert is_digest_due([noon, *(at(minute) for minute in range(5, 40, 5))], at(40))

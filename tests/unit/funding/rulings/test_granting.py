@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from app.association.register.domain.wording import inside, word_as_release_2
+from app.association.register.domain.wording import format_as_subclause, word_as_release_2
 from app.funding.applications.domain import ApplicationKind, DecisionKind
 from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
 from app.funding.rulings.domain import (
@@ -248,7 +248,7 @@ def test_rule_a5_reasons_are_quoted_and_the_former_wording_is_known(reasons, quo
 
 
 def test_parts_of_sentences():
-    assert inside("Att  redovisa.") == "redovisa"
+    assert format_as_subclause("Att  redovisa.") == "redovisa"
 
 
 @pytest.mark.parametrize(

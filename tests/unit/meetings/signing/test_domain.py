@@ -17,9 +17,9 @@ from app.meetings.signing.domain import (
     again_after,
     how_signed,
     initials,
+    matches_certified_name,
     offered_from,
     refuse_faulty,
-    same_person,
     sha256_groups,
 )
 
@@ -49,7 +49,7 @@ UPLOAD = {"name": "Signera", "address": "https://signera.example/api", "trust": 
     ],
 )
 def test_rule_att_a_certificate_is_about_the_person_whom_the_minutes_name(name, certified, same):
-    assert same_person(name, certified) is same
+    assert matches_certified_name(name, certified) is same
 
 
 def test_a_signature_is_told_by_what_it_is():

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app.association.register.domain import read_others_number
+from app.association.register.domain import parse_foreign_number
 from app.site.imports.domain.rows import Context, taken
 from app.site.imports.services.register import KIND
 from tests.factories.moving import as_pasted
@@ -40,8 +40,8 @@ def test_numbers_are_kept_and_the_next_one_follows(first, last, following):
 
 
 def test_what_has_no_year_is_no_number_of_a_series():
-    assert read_others_number("7/123", 2025) is None
-    assert read_others_number("Protokoll 2025-02-14", 2025) is None
+    assert parse_foreign_number("7/123", 2025) is None
+    assert parse_foreign_number("Protokoll 2025-02-14", 2025) is None
 
 
 @pytest.mark.parametrize(

@@ -33,7 +33,7 @@ class TestRequest:
 
         assert (made.number, made.before_number, made.state) == (1, 1, CompletionState.OPEN)
         assert [(p.key, p.text) for p in made.points] == POINTS
-        record = register.records(db_session, found.case_id)[-1]
+        record = register.list_records(db_session, found.case_id)[-1]
         assert record.direction is RecordDirection.OUT
         assert record.content == "Begäran om komplettering, svar senast 2017-03-01"
         assert [file.id for file in record.files] == [made.file_version_id]
@@ -177,7 +177,7 @@ class TestAnswer:
         ]
         assert first == before
         assert second == {**before, "men": 77}
-        record = register.records(db_session, found.case_id)[-1]
+        record = register.list_records(db_session, found.case_id)[-1]
         assert record.direction is RecordDirection.IN
         assert record.content == "Komplettering av ansökan, version 2"
         assert outbox()[-1].heading == "Kvitto: komplettering av ansökan Vägen vidare"

@@ -47,7 +47,7 @@ def texts(session, found):
     """Return direction, summary and text of each plain-text record in the case."""
     return [
         (one.direction, one.content, content_of(session, file))
-        for one in register.records(session, found.case_id)
+        for one in register.list_records(session, found.case_id)
         for file in one.files
         if file.media_type == "text/plain"
     ]

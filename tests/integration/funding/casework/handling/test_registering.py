@@ -61,7 +61,7 @@ class TestDismiss:
 
         assert (found.state, found.reserved) == (S.DISMISSED, False)
         assert found.case.state is CaseState.CLOSED
-        record = register.records(db_session, found.case_id)[-1]
+        record = register.list_records(db_session, found.case_id)[-1]
         assert record.content == "Besked om att ansökan är avskriven: Dubblett."
         assert record.direction is RecordDirection.OUT
         (mail,) = outbox()

@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from app.association.reminders import services
-from app.association.reminders.services import arriving
+from app.association.reminders.services import arrivals
 from app.funding.agreements import services as agreement_services
 from app.funding.applications.domain import ApplicationState, Stance
 from app.funding.preparation.domain import Ground
@@ -33,7 +33,7 @@ def letters(db_session, clock, outbox):
         numbers = []
         for moment in moments:
             clock.stop(f"2017-{moment}")
-            services.send_due(db_session)
+            services.send_due_reminders(db_session)
             numbers.append(len(outbox()))
         return numbers
 
@@ -154,37 +154,37 @@ def test_rule_agr_an_unsigned_agreement_is_reminded_of(db_session, world, make, 
 
 def test_the_office_hears_of_several_things_in_one_letter(db_session, world, clock, outbox):
     for text in ("Ny ansökan: Barnbron", "Fråga om Barnbron"):
-        arriving.arrived(db_session, actor=None, text=text, place="/ansokningar/1")
-    arriving.mail_office(db_session)
+        arrivals.record_arrival(db_session, actor=None, text=text, path="/ansokningar/1")
+    arrivals.send_arrival_digest(db_session)
     assert outbox() == []
 
     clock.move(minutes=11)
-    arriving.mail_office(db_session)
+    arrivals.send_arrival_digest(db_session)
     office = {world.director.person.email, world.administrator.person.email}
     assert {one.recipient for one in outbox()} == office
     assert "Ny ansökan: Barnbron" in outbox()[0].body
     assert "Fråga om Barnbron" in outbox()[0].body
 
     clock.move(minutes=30)
-    arriving.mail_office(db_session)
+    arrivals.send_arrival_digest(db_session)
     assert len(outbox()) == 2
 
 
 def test_the_office_is_not_told_of_its_own_acts_or_when_it_does_not_want_to(
     browser, db_session, world, clock, outbox, office_actor
 ):
-    arriving.arrived(db_session, actor=office_actor, text="Ny ansökan", place="/")
+    arrivals.record_arrival(db_session, actor=office_actor, text="Ny ansökan", path="/")
     clock.move(minutes=11)
-    arriving.mail_office(db_session)
+    arrivals.send_arrival_digest(db_session)
     assert outbox() == []
 
     db_session.commit()
     form = browser.get("/forbundet/installningar").form()
     form.pop("arrivals_by_mail")
     browser.post("/forbundet/installningar", data=form)
-    arriving.arrived(db_session, actor=None, text="Ny ansökan", place="/")
+    arrivals.record_arrival(db_session, actor=None, text="Ny ansökan", path="/")
     clock.move(minutes=11)
-    arriving.mail_office(db_session)
+    arrivals.send_arrival_digest(db_session)
     assert outbox() == []
 
 

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.reminders import queries
-from app.association.reminders.domain import is_time_for_news
+from app.association.reminders.domain import is_digest_due
 from app.association.reminders.models import Arrival
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_office
@@ -15,34 +15,34 @@ from app.kernel.core.days import is_office_hours
 from app.kernel.mail.templating import queue_rendered, render_email
 
 
-def arrived(session: Session, *, actor: Actor | None, text: str, place: str) -> None:
+def record_arrival(session: Session, *, actor: Actor | None, text: str, path: str) -> None:
     """Record an incoming item for the office's digest, unless the office itself acted.
 
     ``text`` is its line in the e-mail, and ``path`` the page where it is handled.
     """
     if actor is None or not is_office(actor, None):
-        session.add(Arrival(came_at=clock.now(), text=text, place=place))
+        session.add(Arrival(came_at=clock.now(), text=text, place=path))
 
 
-def mail_office(session: Session) -> None:
+def send_arrival_digest(session: Session) -> None:
     """E-mail the office the arrivals since the last digest. A periodic task of the worker.
 
     Arrivals at night or on a day off wait until office hours.
     """
     now = clock.now()
-    found = queries.arrivals(session)
+    arrivals = queries.lock_arrivals(session)
     if (
-        not found
+        not arrivals
         or not is_office_hours(now)
-        or not is_time_for_news([one.came_at for one in found], now)
+        or not is_digest_due([one.came_at for one in arrivals], now)
     ):
         return
-    if organisation.charter(session).arrivals_by_mail:
+    if organisation.get_charter(session).arrivals_by_mail:
         association = organisation.get_association(session).name
         email = render_email(
-            "association/reminders/email/arrivals.txt", association=association, arrivals=found
+            "association/reminders/email/arrivals.txt", association=association, arrivals=arrivals
         )
-        office = organisation.office_at(session, now.date())
+        office = organisation.list_office_seats(session, now.date())
         for address, name in {
             seat.email.lower(): seat.name for seat in office if seat.email
         }.items():
@@ -53,7 +53,7 @@ def mail_office(session: Session) -> None:
                 address=address,
                 name=name,
                 subject_type=Arrival.__tablename__,
-                subject_id=found[0].id,
+                subject_id=arrivals[0].id,
             )
-    for one in found:
+    for one in arrivals:
         session.delete(one)
