@@ -17,7 +17,7 @@ from app.kernel.core.days import date_slug
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import SessionUser
-from app.meetings.agenda.queries.meetings import latest_meeting, meetings_in_states
+from app.meetings.agenda.queries.meetings import find_latest_meeting, list_meetings_in_states
 from app.meetings.minutes.domain.facts import WRITING_STATES
 
 log = logging.getLogger(__name__)
@@ -52,9 +52,9 @@ def _list_paths(app: Flask) -> list[str]:
         if organisation.find_page_head(session) is None:
             return []
         paths = list(_PAGES)
-        if latest := latest_meeting(session, body_id=organisation.get_board(session).id):
+        if latest := find_latest_meeting(session, body_id=organisation.get_board(session).id):
             paths.append(f"/sammantraden/{date_slug(latest.day)}")
-        if being_written := meetings_in_states(session, WRITING_STATES):
+        if being_written := list_meetings_in_states(session, WRITING_STATES):
             paths.append(f"/sammantraden/{date_slug(being_written[0].day)}/protokoll/skriv?oppen=1")
     return paths
 

@@ -30,7 +30,9 @@ def plan(cast: Cast) -> Meeting:
     for paragraph in seed.PARAGRAPHS:
         if not paragraph.fixed and not paragraph.late:
             _add_item(cast, meeting, paragraph)
-    items = {item.heading: item for item in writing_queries.agenda(cast.session, meeting.id)}
+    items = {
+        item.heading: item for item in writing_queries.list_agenda_items(cast.session, meeting.id)
+    }
     for paragraph in seed.PARAGRAPHS:
         if paragraph.fixed:
             _add_annex(cast, meeting, paragraph, items[paragraph.heading])
@@ -72,7 +74,7 @@ def _add_annex(cast: Cast, meeting: Meeting, paragraph: SeedParagraph, item: Age
 def mark_summoned(cast: Cast, meeting: Meeting) -> None:
     """Take a meeting that has its agenda past the summons, without sending any mail."""
     facts = MeetingFacts(items=len(seed.PARAGRAPHS), recipients=len(seed.ATTENDANCE))
-    agenda_services.step(
+    agenda_services.transition_meeting(
         **cast.on(meeting), event=MeetingEvent.SUMMON, sentence="skickade kallelsen", facts=facts
     )
 
@@ -88,7 +90,7 @@ def hold(cast: Cast, meeting: Meeting) -> None:
 def mark_attendance(cast: Cast, meeting: Meeting) -> None:
     """Mark the whole roster with its exceptions, and who attests."""
     which, known = cast.on(meeting), cast.attendance(meeting)
-    rows = queries.paragraphs_of(cast.session, meeting.id)
+    rows = queries.list_paragraphs(cast.session, meeting.id)
     at = {number: row.id for number, row in enumerate(rows, seed.CONTINUE_FROM + 1)}
     for guest in (one for one in seed.ATTENDANCE if one.key not in known):
         attendance.add_person(
@@ -129,7 +131,7 @@ def mark_attendance(cast: Cast, meeting: Meeting) -> None:
 
 def write(cast: Cast, meeting: Meeting) -> None:
     """Write the seeded text of every §."""
-    rows = queries.paragraphs_of(cast.session, meeting.id)
+    rows = queries.list_paragraphs(cast.session, meeting.id)
     for row, paragraph in zip(rows, seed.PARAGRAPHS, strict=True):
         writing.save_paragraph(
             **cast.on(meeting),

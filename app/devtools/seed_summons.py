@@ -82,7 +82,7 @@ def plan(
             )
             case_id = case.id
         agenda.add_item(**which, **_texts(item), case_id=case_id)
-    rows = {row.heading: row for row in item_queries.agenda(session, meeting.id)}
+    rows = {row.heading: row for row in item_queries.load_agenda(session, meeting.id)}
     for item in (one for one in ITEMS if one.fixed and one.background):
         row = rows[item.heading]
         agenda.edit_item(**which, **_texts(item), item_id=row.id, version=row.version)

@@ -47,8 +47,10 @@ def play(session: Session, *, opened: bool) -> None:
     if opened:
         with kernel_clock.frozen_at(kernel_clock.now()):
             player.open(meeting)
-        fifth = queries.minutes_whole(session, meeting.id).at(5).id
-        access.go_to(session, actor=cast.director, meeting=meeting, paragraph_id=fifth)
+        fifth = queries.load_minutes(session, meeting.id).at(5).id
+        access.set_current_paragraph(
+            session, actor=cast.director, meeting=meeting, paragraph_id=fifth
+        )
 
 
 def stored(app: Any) -> MinutesFacts:
@@ -56,7 +58,7 @@ def stored(app: Any) -> MinutesFacts:
     with app.app_context(), Session(app.extensions["engine"]) as session:
         day = date.fromisoformat(DAY)
         meeting = session.scalars(select(Meeting).where(Meeting.held_on == day)).one()
-        return queries.minutes_whole(session, meeting.id)
+        return queries.load_minutes(session, meeting.id)
 
 
 def heading(visitor: Visitor) -> Locator:

@@ -19,7 +19,7 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.decision import Decision
 from app.meetings.minutes.queries import list_open_treatments
-from app.meetings.minutes.services import state_ruling
+from app.meetings.minutes.services import set_ruling
 from app.meetings.minutes.services.session import close_meeting, open_meeting, set_duties
 from tests.factories import cycle
 from tests.factories.applications import create_application
@@ -115,7 +115,7 @@ def state(
     treatment = next(
         each for each in list_open_treatments(session, application.case_id) if each.paragraph
     )
-    return state_ruling(
+    return set_ruling(
         session,
         actor=cycle.office(world),
         meeting=treatment.meeting,
@@ -158,5 +158,5 @@ def clauses_of(session: Session, meeting: Meeting, case_id: int | None) -> Seque
 
 def announced(session: Session, world: World, application: Application) -> None:
     """Let every kommun and the region post the minutes that decided an application."""
-    meeting = agenda_queries.meeting_on(session, application.decided_on)
+    meeting = agenda_queries.get_meeting_on(session, application.decided_on)
     cycle.post_at_members(session, world, meeting)

@@ -17,7 +17,7 @@ from app.meetings.agenda.domain import ItemKind
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.services import agenda, summoning
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain.decision import decide
+from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.services import confirm_text, freezing, writing
@@ -114,7 +114,7 @@ def read_every_decision(session: Session, world: World, meeting: Meeting) -> Non
     minutes = facts(session, meeting)
     for one in minutes.paragraphs:
         wanted = one.kind in {ItemKind.DECISION, ItemKind.ELECTION} and not one.clauses
-        decision = decide(minutes, one)
+        decision = compute_decision(minutes, one)
         where = {"actor": office(world), "meeting": meeting, "paragraph_id": one.id}
         writing.save_paragraph(
             session,
@@ -132,14 +132,14 @@ def read_every_decision(session: Session, world: World, meeting: Meeting) -> Non
 
 def facts(session: Session, meeting: Meeting) -> MinutesFacts:
     """Return the whole minutes."""
-    return queries.minutes_whole(session, meeting.id)
+    return queries.load_minutes(session, meeting.id)
 
 
 @kept
 def frozen(session: Session, world: World, held_on: date = HELD) -> tuple[Meeting, MinutesVersion]:
     """Hold a meeting and freeze its minutes; return the meeting and the version."""
     meeting = drafted(session, world, held_on)
-    return meeting, freezing.freeze(session, actor=office(world), meeting=meeting)
+    return meeting, freezing.freeze_minutes(session, actor=office(world), meeting=meeting)
 
 
 def signers(world: World) -> list[User]:
@@ -169,7 +169,7 @@ def sign_all(session: Session, world: World, meeting: Meeting, version: MinutesV
 @kept
 def freeze_and_sign(session: Session, world: World, meeting: Meeting) -> MinutesVersion:
     """Take the minutes of a closed meeting to their attestation."""
-    version = freezing.freeze(session, actor=office(world), meeting=meeting)
+    version = freezing.freeze_minutes(session, actor=office(world), meeting=meeting)
     for user in signers(world):
         sign(session, meeting, version, user)
     session.flush()

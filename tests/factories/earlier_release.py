@@ -30,5 +30,7 @@ def attest_as_text(
     paragraph.draft = paragraph.ruling = paragraph.agenda_item.ruling = None
     if clauses:
         write_clauses(paragraph, clauses)
-    with mock.patch.object(freezing, "missing", return_value=[]):  # their lock only warned
+    with mock.patch.object(
+        freezing, "list_freezing_problems", return_value=[]
+    ):  # their lock only warned
         cycle.freeze_and_sign(session, world, meeting)

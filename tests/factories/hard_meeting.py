@@ -119,7 +119,7 @@ class Play:
     @property
     def facts(self) -> MinutesFacts:
         """Return the current minutes."""
-        return queries.minutes_whole(self.session, self.meeting.id)
+        return queries.load_minutes(self.session, self.meeting.id)
 
     def do(self, verb: Any, **values: Any) -> Any:
         """Call a meeting service with this session, actor and meeting."""
@@ -242,7 +242,7 @@ def decide(play: Play, paragraph_id: int, clauses: tuple[str, ...]) -> None:
         heading=here.heading,
         background=here.background,
         clauses=clauses,
-        keys=[clause.key for clause in decision.decide(facts, here).typed],
+        keys=[clause.key for clause in decision.compute_decision(facts, here).typed],
         notes=here.notes,
         dispatch_to=here.dispatch_to,
         confirmed=True,

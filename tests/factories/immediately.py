@@ -51,7 +51,7 @@ def frozen(session: Session, world: World) -> tuple[Meeting, MinutesVersion]:
 
 def sign(session: Session, version: MinutesVersion, user: User) -> None:
     """Let one person sign in the tool."""
-    services.sign(
+    services.sign_version(
         session,
         actor=Actor(user.id, user.person_id, user.person.name),
         version_id=version.id,

@@ -60,7 +60,7 @@ def create_seed_meeting(session: Session, world: World) -> Meeting:
 @kept
 def send_summons(session: Session, world: World, meeting: Meeting, **values: Any) -> Summons:
     """Send the summons, also when it is late."""
-    newest = sending.last_summons(session, meeting.id)
+    newest = sending.find_last_summons(session, meeting.id)
     defaults: dict[str, Any] = {
         "actor": director(world),
         "after_version": newest.version if newest else 0,

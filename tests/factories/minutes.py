@@ -38,7 +38,7 @@ class SeedMeeting:
     @property
     def facts(self) -> MinutesFacts:
         """Return the current minutes."""
-        return queries.minutes_whole(self.session, self.meeting.id)
+        return queries.load_minutes(self.session, self.meeting.id)
 
     def user(self, key: str) -> User:
         """Return the login of one of the seed's people."""
@@ -50,13 +50,13 @@ class SeedMeeting:
         """Return the id on the roster of one of the seed's people."""
         wanted, rows = (
             self.cast.people[key].id,
-            writing.attendances_of(self.session, self.meeting.id),
+            writing.list_attendances(self.session, self.meeting.id),
         )
         return next(one.id for one in rows if one.person_id == wanted)
 
     def paragraph(self, number: int) -> int:
         """Return the id of a § by its (preliminary) number."""
-        rows = queries.paragraphs_of(self.session, self.meeting.id)
+        rows = queries.list_paragraphs(self.session, self.meeting.id)
         return rows[number - seed_minutes.CONTINUE_FROM - 1].id
 
 

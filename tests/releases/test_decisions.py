@@ -35,7 +35,7 @@ from app.kernel.core import clock
 from app.kernel.database import db, storage
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain.terms import Weight
+from app.meetings.minutes.domain.terms import Severity
 from app.meetings.minutes.services import freezing
 from app.meetings.minutes.services.session import open_meeting
 from tests.conftest import prepare, settings_for
@@ -143,8 +143,8 @@ class Installation:
     def list_obstacles(self) -> set[tuple[int | None, str]]:
         """Return (place, code) for what keeps the minutes from being locked."""
         with self.app.app_context(), db.new_session(read_only=True) as session:
-            problems = freezing.missing(session, minutes.minutes_whole(session, 12))
-        return {(each.position, each.code) for each in problems if each.weight is Weight.ERROR}
+            problems = freezing.list_freezing_problems(session, minutes.load_minutes(session, 12))
+        return {(each.position, each.code) for each in problems if each.weight is Severity.ERROR}
 
 
 @pytest.fixture(scope="module")
@@ -462,7 +462,7 @@ def test_an_application_on_an_open_agenda_keeps_its_proposal(release_2: Path, tm
         prepare(app)
         site = Installation(app)
         with app.app_context(), db.new_transaction() as session:
-            meeting = agenda_queries.meeting(session, 12)
+            meeting = agenda_queries.get_meeting(session, 12)
             open_meeting(session, actor=None, meeting=meeting)
 
         submit(site.office, f"{MEETING}/protokoll/skriv/5", do="as_proposed")

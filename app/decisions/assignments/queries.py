@@ -16,7 +16,7 @@ from app.decisions.assignments.domain import AHEAD, CommissionRow
 from app.decisions.assignments.models import Commission
 from app.kernel.database import audit_log, db
 from app.meetings.agenda.models import Meeting, WaitingMatter
-from app.meetings.minutes.domain.terms import ATTESTED, label
+from app.meetings.minutes.domain.terms import ATTESTED, format_label
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries import is_attested_immediately
 
@@ -77,7 +77,7 @@ def _row(
     charter: Charter, *, number: int | None, day: date, body_id: int, **columns: Any
 ) -> CommissionRow:
     pattern = charter.get_paragraph_pattern(body_id, day.year)
-    paragraph = "" if number is None else label(pattern, number, day.year)
+    paragraph = "" if number is None else format_label(pattern, number, day.year)
     return CommissionRow(body_id=body_id, meeting_on=day, paragraph=paragraph, **columns)
 
 

@@ -122,7 +122,7 @@ def report(commission_id: int) -> ViewResponse:
 def _page(row: CommissionRow, form: ReportForm) -> ViewResponse:
     session, actor = db.session(), require_actor()
     state = row.state(clock.today())
-    meeting = agenda_queries.meeting_on(session, row.meeting_on)
+    meeting = agenda_queries.get_meeting_on(session, row.meeting_on)
     return form.render(
         "decisions/assignments/commission.html",
         row=row,
@@ -144,7 +144,7 @@ def _page(row: CommissionRow, form: ReportForm) -> ViewResponse:
 def take_back(commission_id: int) -> ViewResponse:
     """Remove a commission while its § is being written."""
     row = _opened(commission_id, domain.READ_COMMISSION)
-    authorize(WRITE_MINUTES, agenda_queries.meeting_on(db.session(), row.meeting_on))
+    authorize(WRITE_MINUTES, agenda_queries.get_meeting_on(db.session(), row.meeting_on))
     with db.transaction() as session:
         services.take_back(session, actor=require_actor(), commission_id=row.id)
     return flash_and_redirect(
@@ -159,9 +159,9 @@ def take_back(commission_id: int) -> ViewResponse:
 def give(day: date, place: int) -> ViewResponse:
     """Give a commission at a §; its att-sats is written into the decision."""
     session = db.session()
-    meeting = agenda_queries.meeting_on(session, day)
+    meeting = agenda_queries.get_meeting_on(session, day)
     authorize(WRITE_MINUTES, meeting)
-    facts = minutes.minutes_whole(session, meeting.id)
+    facts = minutes.load_minutes(session, meeting.id)
     if not facts.writable:
         return redirect_to("minutes.read", day=day)
     if not 1 <= place <= len(facts.paragraphs):

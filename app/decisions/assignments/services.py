@@ -23,7 +23,7 @@ from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes
-from app.meetings.minutes.domain.decision import decide
+from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.endings import NOTED_CLAUSE
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.freezing import AttestedMinutes
@@ -103,13 +103,13 @@ def take_back(session: Session, *, actor: Actor, commission_id: int) -> None:
     if row.stands:
         raise DomainError("commission.stands")
     made = queries.entity(session, commission_id)
-    paragraph = minutes_queries.paragraph(session, row.paragraph_id)
-    draft = minutes_queries.minutes_whole(session, paragraph.meeting_id).by_id(paragraph.id).draft
+    paragraph = minutes_queries.get_paragraph(session, row.paragraph_id)
+    draft = minutes_queries.load_minutes(session, paragraph.meeting_id).by_id(paragraph.id).draft
     exact = (clause.key for clause in draft.clauses if clause.text == row.clause)
     minutes.remove_clause(
         session,
         actor=actor,
-        meeting=agenda_queries.meeting(session, paragraph.meeting_id),
+        meeting=agenda_queries.get_meeting(session, paragraph.meeting_id),
         paragraph_id=paragraph.id,
         key=row.clause_key or next(exact, None),
     )
@@ -195,12 +195,12 @@ def _check_report(row: CommissionRow, text: str, reported_on: date, *, register:
 def _bring_report(session: Session, actor: Actor, row: CommissionRow, text: str) -> None:
     """Queue the report for a meeting, replacing the item that said it was due."""
     source = queries.source_of(row.id)
-    earlier = agenda_queries.matter_from(session, source)
+    earlier = agenda_queries.find_matter_by_source(session, source)
     if earlier is not None:
         source = f"{source}:report"
         if earlier.waits:
             reason = "Uppdraget är redovisat."
-            agenda_services.drop(session, actor=actor, waiting_id=earlier.id, reason=reason)
+            agenda_services.drop_matter(session, actor=actor, waiting_id=earlier.id, reason=reason)
     background = f"{_origin(row)}\n\n{text}"
     _wait(session, actor, row, background=background, source=source)
 
@@ -217,11 +217,11 @@ def bring_up_due(session: Session) -> None:
 
 def report_treated(session: Session, _actor: Actor | None, attested: AttestedMinutes) -> None:
     """Mark commissions as reported when an attested § has taken note of them."""
-    facts = minutes_queries.minutes_whole(session, attested.meeting_id)
+    facts = minutes_queries.load_minutes(session, attested.meeting_id)
     for paragraph in facts.paragraphs:
         if attested.paragraph_id not in (None, paragraph.id) or paragraph.agenda_item_id is None:
             continue
-        if not decide(facts, paragraph).takes_note:
+        if not compute_decision(facts, paragraph).takes_note:
             continue
         for commission_id in _brought_up(session, paragraph.agenda_item_id):
             made = queries.entity(session, commission_id)
@@ -235,12 +235,12 @@ def report_treated(session: Session, _actor: Actor | None, attested: AttestedMin
 
 def _brought_up(session: Session, item_id: int) -> Iterator[int]:
     """Yield the commissions that an agenda item is about, also when it was tabled before."""
-    for matter in agenda_queries.matters_of_item(session, item_id):
+    for matter in agenda_queries.list_matters_of_item(session, item_id):
         kind, _, number = (matter.source or "").partition(":")
         if kind == "commission" and number.isdigit():
             yield int(number)
         elif kind == "paragraph":
-            earlier = minutes_queries.paragraph(session, int(number.partition(":")[0]))
+            earlier = minutes_queries.get_paragraph(session, int(number.partition(":")[0]))
             yield from _brought_up(session, earlier.agenda_item_id or 0)
 
 
@@ -258,7 +258,7 @@ def _wait(
     source: str,
     not_before: date | None = None,
 ) -> None:
-    agenda_services.wait(
+    agenda_services.enqueue_matter(
         session,
         actor=actor,
         body_id=row.body_id,

@@ -19,7 +19,7 @@ def announced_occasion(session: Session, meeting: Meeting) -> str:
     """Return when and where the summons in force says that a public meeting is held, or ""."""
     if meeting.state in UNSENT or meeting.state is MeetingState.CANCELLED:
         return ""
-    summons = agenda_queries.last_document(session, meeting.id)
+    summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
     return domain.describe_occasion(summons.data) if summons else ""
 
 
@@ -65,12 +65,12 @@ def _select_unposted_meetings(*, today: date) -> db.Statement:
 
 def list_proposal_annexes(session: Session, meeting: Meeting) -> list[agenda_queries.AnnexRow]:
     """Return the budget items' annexes as the summons sent them, but for what may be secret."""
-    summons = agenda_queries.last_document(session, meeting.id)
-    papers = agenda_queries.sent_papers(session, meeting)
+    summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
+    papers = agenda_queries.find_sent_papers(session, meeting)
     if summons is None or papers is None:
         return []
     item_ids = summons.data.get("budgetarenden", ())
-    withheld = agenda_queries.withheld(session, meeting, summons.data)
+    withheld = agenda_queries.compute_withheld(session, meeting, summons.data)
     return [
         annex
         for annex in papers.annexes

@@ -43,7 +43,7 @@ class PostingForm(Form):
 
 def _public_meeting(day: date) -> tuple[Meeting, str]:
     """Return a meeting that is announced as public, with its time and place; 404 for any other."""
-    meeting = agenda_queries.meeting_on(db.session(), day)
+    meeting = agenda_queries.get_meeting_on(db.session(), day)
     occasion = queries.announced_occasion(db.session(), meeting)
     if not occasion:
         raise NotFound
@@ -137,7 +137,7 @@ def announcement_panel(session: Session, meeting: Meeting, actor: Actor) -> Pane
     """Build the office's panel on a public meeting and what its announcement lacks."""
     if meeting.state is not MeetingState.SUMMONED or not actor.may(ANNOUNCE_MEETING):
         return Panel()
-    if not agenda_queries.budget_item_ids(session, meeting):
+    if not agenda_queries.list_budget_item_ids(session, meeting):
         return Panel()
     if not queries.announced_occasion(session, meeting):
         text = "Budgeten är på dagordningen. Tillkännage sammanträdet med en reviderad kallelse"

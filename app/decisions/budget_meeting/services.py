@@ -41,7 +41,7 @@ def on_summons_sent(session: Session, actor: Actor | None, meeting: Meeting) -> 
 
     After a summons that was sent outside Klubba, the office chooses whether registrars are mailed.
     """
-    summons = agenda_queries.last_summons(session, meeting.id)
+    summons = agenda_queries.find_last_summons(session, meeting.id)
     is_outside = summons is not None and summons.outside is not None
     occasion = queries.announced_occasion(session, meeting)
     announcements = queries.announcements_by_board(session, meeting.id)

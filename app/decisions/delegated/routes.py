@@ -94,7 +94,7 @@ def decision_file(decision_id: int) -> ViewResponse:
 def notification_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Return the decisions that wait to be put on an agenda, for the office (rules F17/K16)."""
     found = queries.to_take_up(session) if actor.may(domain.REGISTER_DELEGATED) else ()
-    ahead = agenda_queries.meetings_with_open_agenda(session, today) if found else ()
+    ahead = agenda_queries.list_meetings_with_open_agenda(session, today) if found else ()
     # The next meeting of each body: the first of them stays.
     days = {one.body_id: one.held_on for one in reversed(ahead)}
     return [_task(one, days.get(one.body_id)) for one in found]
@@ -119,7 +119,7 @@ def notification_panel(session: Session, meeting: Meeting, actor: Actor) -> Pane
     """Build a warning about decisions that are on no agenda yet (F17/K16, PC)."""
     if meeting.state not in AGENDA_OPEN or not actor.may(domain.REGISTER_DELEGATED):
         return Panel()
-    rows = agenda_queries.waiting(session, body_id=meeting.body_id, day=meeting.day)
+    rows = agenda_queries.list_waiting_matters(session, body_id=meeting.body_id, day=meeting.day)
     number = sum(1 for row in rows if row.reason is WaitingReason.NOTIFICATION)
     if not number:
         return Panel()

@@ -143,7 +143,7 @@ def register_decision(
 
 def case_choices(session: Session) -> dict[str, str]:
     """Return the cases that a decision can belong to, a new one first."""
-    return {"0": "Skapa ett nytt ärende"} | agenda_queries.cases_for_items(session)
+    return {"0": "Skapa ett nytt ärende"} | agenda_queries.map_case_choices(session)
 
 
 def _decider(session: Session, decision: DelegatedDecision) -> _Decider:
@@ -238,7 +238,7 @@ def _wait(
     source: str,
     told: str = "",
 ) -> None:
-    agenda_services.wait(
+    agenda_services.enqueue_matter(
         session,
         actor=actor,
         body_id=body_id,
@@ -253,7 +253,7 @@ def _wait(
 
 def pass_on(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
     """Queue a committee's attested minutes for notification to the board (F17/K16)."""
-    if agenda_queries.meeting(session, attested.meeting_id).body.kind is not BodyKind.COMMITTEE:
+    if agenda_queries.get_meeting(session, attested.meeting_id).body.kind is not BodyKind.COMMITTEE:
         return
     day = ui.long_date(attested.meeting_on)
     heading = f"{format_genitive(attested.body_name)} protokoll den {day}, {attested.paragraphs}"
@@ -279,15 +279,15 @@ def mark_notified(
 
     What they have not treated waits again. ``find`` gives None for what there is nothing to mark.
     """
-    paragraphs = minutes.minutes_whole(session, attested.meeting_id).paragraphs
-    for matter in agenda_queries.taken_up_at(session, attested.meeting_id):
+    paragraphs = minutes.load_minutes(session, attested.meeting_id).paragraphs
+    for matter in agenda_queries.list_matters_on_agenda(session, attested.meeting_id):
         if not (matter.source or "").startswith(source):
             continue
         made = find(session, int((matter.source or "").removeprefix(source)))
         item_id = matter.agenda_item_id
         at = next((one for one in paragraphs if one.agenda_item_id == item_id), None)
         if at is None or not is_dealt_with(at):
-            agenda_services.wait_again(session, [matter])
+            agenda_services.requeue_matters(session, [matter])
         elif made:
             made.notified_in, made.notified_on = at.label, attested.meeting_on
             told = f"registrerade att {made.label} anmäldes i {at.label} den {attested.meeting_on}"

@@ -93,7 +93,7 @@ class Section:
 def attested_meeting(day: date, needed: Permission) -> Meeting:
     """Return the meeting of a day of which something is attested; 404 before that (rule O5)."""
     session = db.session()
-    found = agenda_queries.meeting_on(session, day)
+    found = agenda_queries.get_meeting_on(session, day)
     authorize(needed, found)
     if not notice_board.attested_versions(session, found.id):
         raise NotFound

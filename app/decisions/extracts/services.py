@@ -43,7 +43,7 @@ def list_recipients(session: Session, _actor: Actor | None, minutes: AttestedMin
 
     What a § attested at once listed before the minutes is not listed again (rule IMM).
     """
-    version = minutes_queries.version(session, minutes.version_id)
+    version = minutes_queries.get_version(session, minutes.version_id)
     paragraphs = queries.numbered(session, minutes.meeting_id)
     wanted = [
         (paragraphs[row["tal"]], row["nummer"], position, name)
@@ -67,7 +67,7 @@ def list_recipients(session: Session, _actor: Actor | None, minutes: AttestedMin
     ]
     session.add_all(made)
     if made:
-        meeting = agenda_queries.meeting(session, minutes.meeting_id)
+        meeting = agenda_queries.get_meeting(session, minutes.meeting_id)
         told = f"listade {pluralize(len(made), 'en mottagare', 'mottagare')} av protokollsutdrag"
         _note(session, None, meeting, "listed", told)
 
@@ -115,7 +115,7 @@ def send(
             :func:`minutes.services.extract_data` raises before the attestation.
     """
     agenda_queries.lock_meeting(session, meeting_id)
-    meeting = agenda_queries.meeting(session, meeting_id)
+    meeting = agenda_queries.get_meeting(session, meeting_id)
     rows = _open_rows(session, meeting_id, numbers)
     picked = [(one, [rows[n] for n in one.recipient_ids if n in rows]) for one in choices]
     picked = [(choice, lines) for choice, lines in picked if lines]
@@ -182,7 +182,7 @@ def _extract(
     session: Session, actor: Actor | None, meeting: Meeting, numbers: Sequence[int]
 ) -> tuple[MinutesVersion, Extract]:
     """Return the extract of these §§: the one that was made before, or a new one."""
-    version, context = minutes_services.extract_data(
+    version, context = minutes_services.prepare_extract(
         session, actor=actor, meeting=meeting, numbers=numbers
     )
     before = queries.extract_of(
@@ -320,7 +320,7 @@ def send_again(session: Session, *, actor: Actor | None, meeting_id: int, dispat
     message = found.message
     if message is None:
         raise DomainError("dispatch.is_letter")
-    meeting = agenda_queries.meeting(session, meeting_id)
+    meeting = agenda_queries.get_meeting(session, meeting_id)
     if message.sent_at:
         sending = _Sending(session, actor, meeting, found.extract)
         mail = Letter(message.heading, message.body)
@@ -359,7 +359,7 @@ def register_posted(
         raise DomainError("dispatch.posted_too_early", field="posted_on", day=made_on.isoformat())
     found.posted_on = posted_on
     session.flush()
-    meeting = agenda_queries.meeting(session, meeting_id)
+    meeting = agenda_queries.get_meeting(session, meeting_id)
     lines = _lines_of(session, meeting, found)
     _Sending(session, actor, meeting, found.extract).register(lines, posted_on, "som brev")
     sentence = (
@@ -383,6 +383,6 @@ def reopen(session: Session, *, actor: Actor | None, meeting_id: int, recipient_
     found.dispatch_id, found.not_needed = None, ""
     session.flush()
     number = found.paragraph.number or 0
-    meeting = agenda_queries.meeting(session, meeting_id)
+    meeting = agenda_queries.get_meeting(session, meeting_id)
     _note(session, actor, meeting, "reopened", f"öppnade {found.name} vid {found.label} igen")
     return number

@@ -14,7 +14,7 @@ from app.documents.word import parse_prose
 from app.kernel.core import clock
 from app.kernel.http import ui
 from app.kernel.text.swedish import format_datetime
-from app.meetings.minutes.domain.sentences import vacant_words
+from app.meetings.minutes.domain.sentences import describe_vacant_seats
 
 _FORM = (
     "Beslutet är fattat per capsulam: {who} har svarat för sig, utan sammanträde."
@@ -35,7 +35,7 @@ def decision_context(
     if any(voter.serves for voter in found.holders):
         who, all_of_them = f"{who}, eller en ersättare på ledig plats,", "tillfrågade"
     vacant = charter.board_seats - len(answers)
-    empty = f" {found.body.name} hade {vacant_words(vacant)}." if vacant > 0 else ""
+    empty = f" {found.body.name} hade {describe_vacant_seats(vacant)}." if vacant > 0 else ""
     sent = found.sent_at or clock.now()
     return {
         "dokumenttyp": "Beslut per capsulam",

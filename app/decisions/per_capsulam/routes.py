@@ -38,7 +38,7 @@ from app.kernel.http.web import (
     redirect_to,
 )
 from app.kernel.text.swedish import join_words
-from app.meetings.minutes.domain.sentences import vacant_words
+from app.meetings.minutes.domain.sentences import describe_vacant_seats
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
@@ -288,7 +288,7 @@ def send(decision_id: int) -> ViewResponse:
         told = f"Frågan skickas nu till {len(voters)} ledamöter."
         return flash_and_redirect(told, "per_capsulam.decision", decision_id=decision_id)
     vacant = organisation_queries.get_charter(db.session()).board_seats - len(voters)
-    empty = vacant_words(vacant) if vacant > 0 else ""
+    empty = describe_vacant_seats(vacant) if vacant > 0 else ""
     return form.render("decisions/per_capsulam/send.html", found=found, voters=voters, empty=empty)
 
 

@@ -255,7 +255,7 @@ _MARK = "string(length=12)"
 
 def _meeting(day: date) -> Meeting:
     """Return the meeting of a day with attested minutes; 404 before that (rule O5)."""
-    found = agenda_queries.meeting_on(db.session(), day)
+    found = agenda_queries.get_meeting_on(db.session(), day)
     authorize(PUBLISH_MINUTES, found)
     if found.state not in ATTESTED:
         raise NotFound
@@ -342,7 +342,7 @@ def _office_page(
         hand_open=bool(hand.summary_errors),
         published=published,
         exports={one.id: queries.public_pdf(session, one) for one in published[:1]},
-        immediate=minutes.immediate_versions(session, meeting.id),
+        immediate=minutes.list_immediate_versions(session, meeting.id),
         newest_is_same=_is_same(published, treatment),
         events=audit_log.list_entries(session, treatment.version),
         wrong=wrong,

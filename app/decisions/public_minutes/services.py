@@ -96,8 +96,8 @@ def gather(session: Session, meeting_id: int) -> Treatment:
     Raises:
         DomainError: ``disclosure.not_attested`` before that (rule O5).
     """
-    version = minutes.current_version(session, meeting_id)
-    if version is None or agenda_queries.meeting(session, meeting_id).state not in ATTESTED:
+    version = minutes.find_current_version(session, meeting_id)
+    if version is None or agenda_queries.get_meeting(session, meeting_id).state not in ATTESTED:
         raise DomainError("disclosure.not_attested")
     frozen = version.file_version.data or {}
     data = domain.public_data(
@@ -124,7 +124,7 @@ def _corrections(session: Session, meeting_id: int) -> dict[int, list[str]]:
     """Return the rättelser as sentences, by the number of the §."""
     numbers = queries.paragraph_numbers(session, meeting_id)
     told: dict[int, list[str]] = {}
-    for row in corrections.of_meeting(session, meeting_id):
+    for row in corrections.list_meeting_corrections(session, meeting_id):
         told.setdefault(numbers[row.paragraph_id], []).append(_correction(row))
     return told
 

@@ -12,11 +12,11 @@ from app.devtools import bench
 from app.documents.files import services as files
 from app.documents.files.models import FileVersion
 from app.documents.kinds import PROTOKOLL
-from app.meetings.agenda.queries import meeting_on
-from app.meetings.minutes.domain.freezing import SignerFacts, signers
+from app.meetings.agenda.queries import get_meeting_on
+from app.meetings.minutes.domain.freezing import SignerFacts, list_signers
 from app.meetings.minutes.models import Attendance, Paragraph
-from app.meetings.minutes.queries import minutes_whole
-from app.meetings.minutes.services.access import whole_context
+from app.meetings.minutes.queries import load_minutes
+from app.meetings.minutes.services.access import build_current_context
 from app.meetings.minutes.services.session import begin_minutes
 
 
@@ -45,15 +45,15 @@ class SampleMinutes:
 
 def create_sample(session: Session) -> SampleMinutes:
     """Write the minutes of the large meeting, and remove them from it again."""
-    meeting = meeting_on(session, bench.LARGE_MEETING)
+    meeting = get_meeting_on(session, bench.LARGE_MEETING)
     minutes = begin_minutes(session, meeting, None)
     people = session.scalars(select(Attendance).filter_by(meeting_id=meeting.id)).all()
     for person in people:
         person.present = True
     next(person for person in people if not person.chairs).attests = True
     session.flush()
-    facts = minutes_whole(session, meeting.id)
-    context = whole_context(session, facts)
+    facts = load_minutes(session, meeting.id)
+    context = build_current_context(session, facts)
     columns = [column.name for column in Attendance.__table__.c if column.name != "id"]
     attendance = [{name: getattr(person, name) for name in columns} for person in people]
     paragraphs = session.scalars(select(Paragraph).filter_by(meeting_id=meeting.id)).all()
@@ -62,4 +62,4 @@ def create_sample(session: Session) -> SampleMinutes:
     file = files.render_and_store(
         session, PROTOKOLL, context, actor=None, filename="protokoll.docx"
     )
-    return SampleMinutes(file, attendance, signers(facts))
+    return SampleMinutes(file, attendance, list_signers(facts))

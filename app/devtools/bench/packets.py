@@ -33,7 +33,7 @@ from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import agenda
 from app.meetings.packets import services as packets
 from app.meetings.packets.models import Packet, PdfCopy
-from app.meetings.packets.services.making import make_next
+from app.meetings.packets.services.making import build_next_packet
 
 ITEMS, ANNEXES, IN_WORD, PAGES = 25, 60, 6, 4
 _ROUNDS = 3
@@ -99,8 +99,8 @@ def _scanned(number: int) -> bytes:
 def _make() -> None:
     with db.new_transaction() as session:
         meeting = session.scalars(select(Meeting)).one()
-        packets.ask(session, actor=None, meeting=meeting)
-    make_next()
+        packets.request_packet(session, actor=None, meeting=meeting)
+    build_next_packet()
 
 
 def _append() -> None:
@@ -109,7 +109,7 @@ def _append() -> None:
     with db.new_session(read_only=True) as session:
         meeting = session.scalars(select(Meeting)).one()
         copies = {row.source_sha256: row.pdf_sha256 for row in session.scalars(select(PdfCopy))}
-        for paper in agenda.annexes(session, meeting.id):
+        for paper in agenda.list_annexes(session, meeting.id):
             as_it_is = paper.media_type == PDF
             kept = (
                 files.read_content(paper) if as_it_is else get_storage().get(copies[paper.sha256])

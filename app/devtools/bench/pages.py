@@ -23,7 +23,7 @@ from app.devtools.bench import BenchRow, figures, years
 from app.devtools.demo.people import load_association
 from app.kernel.core import clock
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.agenda.queries import meeting_on
+from app.meetings.agenda.queries import get_meeting_on
 from app.meetings.minutes.services.session import begin_minutes
 from app.site.search import services as search
 
@@ -104,7 +104,7 @@ def measure_writing(folder: Path) -> Iterator[BenchRow]:
     app, client = _association(folder / "writing", AGENDA_ITEMS)
     [agenda] = measure_page(*AGENDA, (app, client))
     with bench.filling(app) as writing:
-        meeting = meeting_on(writing, bench.LARGE_MEETING)
+        meeting = get_meeting_on(writing, bench.LARGE_MEETING)
         meeting.state = MeetingState.IN_SESSION
         begin_minutes(writing, meeting, None)
     [minutes] = measure_page(*MINUTES, (app, client))

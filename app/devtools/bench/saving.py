@@ -18,7 +18,7 @@ from werkzeug.datastructures import MultiDict
 from app.devtools import bench
 from app.devtools.bench import BenchRow
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.agenda.queries import meeting_on
+from app.meetings.agenda.queries import get_meeting_on
 from app.meetings.minutes.services.session import begin_minutes
 
 MINUTES = f"/sammantraden/{bench.LARGE_MEETING}/protokoll/skriv"
@@ -33,7 +33,7 @@ def fill(app: Flask) -> None:
     annexes = [(n % ITEMS, f"underlag-{n}.txt", f"Underlag {n}".encode()) for n in range(ANNEXES)]
     with bench.filling(app) as session:
         bench.large_meeting(session, ITEMS, clauses, annexes)
-        meeting = meeting_on(session, bench.LARGE_MEETING)
+        meeting = get_meeting_on(session, bench.LARGE_MEETING)
         meeting.state = MeetingState.IN_SESSION
         begin_minutes(session, meeting, None)
 

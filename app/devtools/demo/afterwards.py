@@ -23,7 +23,7 @@ from app.kernel.database import db
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.corrections import services as corrections
-from app.meetings.corrections.domain import WantedCorrection
+from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.services import freezing
@@ -35,7 +35,7 @@ _CORRECTED_AFTER = timedelta(days=20)
 _MASKED_AFTER = timedelta(days=9)
 _READ_AFTER = timedelta(days=4)  # days from the meeting
 _EXTENSION = "Förlängning av tre insatser"
-_ERROR = WantedCorrection.of(
+_ERROR = CorrectionRequest.of(
     "212\u00a0000\u00a0kr",
     "221\u00a0000\u00a0kr",
     "Siffrorna kastades om när protokollet skrevs. I årsredovisningen står 221 000 kr.",
@@ -125,9 +125,11 @@ def _correct(player: Player) -> None:
     meeting, paragraph = _found(player.session, ITEMS["annual_report"].heading, _S.FINAL)
     with _office_day(player, meeting, _CORRECTED_AFTER):
         which: dict[str, Any] = {"number": paragraph.number, "wanted": _ERROR}
-        made = corrections.prepare(**player.cast.on(meeting), **which)
+        made = corrections.prepare_correction(**player.cast.on(meeting), **which)
         proof = {"password": seed_people.PASSWORD, "code": seed_people.code_now()}
-        corrections.correct(**player.cast.on(meeting), **which, sha256=made.sha256, strong=proof)
+        corrections.sign_correction(
+            **player.cast.on(meeting), **which, sha256=made.sha256, strong=proof
+        )
         _show(player, meeting)
 
 
@@ -136,7 +138,7 @@ def _send(player: Player, meeting: Meeting) -> None:
     session = player.session
     numbers = [
         row.number
-        for row in minutes.paragraphs_of(session, meeting.id)
+        for row in minutes.list_paragraphs(session, meeting.id)
         if row.number is not None and row.heading == ITEMS["meeting_plan"].heading
     ]
     with at(_attested_on(player, meeting), 13):
@@ -167,10 +169,10 @@ def _read(player: Player, meeting: Meeting) -> None:
     version = player.version(meeting)
     ingrid, karin = (people.acting(cast.people[key], Role.REGULAR) for key in ("ingrid", "karin"))
     with at(meeting.held_on + _READ_AFTER, 9):
-        review.note_reading(session, version=version, person_id=player.cast.director.person_id)
+        review.record_reading(session, version=version, person_id=player.cast.director.person_id)
     with at(meeting.held_on + _READ_AFTER, 12):
-        review.note_reading(session, version=version, person_id=ingrid.person_id)
-        told = review.comment(
+        review.record_reading(session, version=version, person_id=ingrid.person_id)
+        told = review.add_comment(
             session,
             actor=ingrid,
             version_id=version.id,
@@ -179,9 +181,9 @@ def _read(player: Player, meeting: Meeting) -> None:
         )
         review.mark_ready(session, actor=ingrid, version_id=version.id)
     with at(meeting.held_on + _READ_AFTER + timedelta(days=1), 9):
-        review.resolve(session, actor=player.cast.director, comment_id=told.id)
-        review.note_reading(session, version=version, person_id=karin.person_id)
-        review.comment(
+        review.resolve_comment(session, actor=player.cast.director, comment_id=told.id)
+        review.record_reading(session, version=version, person_id=karin.person_id)
+        review.add_comment(
             session,
             actor=karin,
             version_id=version.id,

@@ -39,7 +39,7 @@ from app.kernel.core.actor import Actor, Role
 from app.kernel.database import db
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.queries import list_open_treatments
-from app.meetings.minutes.services import state_ruling
+from app.meetings.minutes.services import set_ruling
 
 # Days after the submission; the proposal is ready before the agenda is written.
 _REGISTERED, _ASSIGNED, _OPINIONS, _GROUP_MEETS, _READY, _PROPOSED = 1, 5, 12, 20, 22, 30
@@ -206,7 +206,7 @@ class Desk:
         wanted = Ruling(kind, amounts=amounts, reasons=plan.reasons if plan else "")
         ruling = proposals.checked(self.session, made, wanted)
         (treatment,) = list_open_treatments(self.session, db.or_404(made.case_id))
-        state_ruling(
+        set_ruling(
             **self.cast.on(treatment.meeting),
             paragraph_id=db.or_404(treatment.paragraph).id,
             ruling=proposals.to_matter_ruling(self.session, made, ruling),

@@ -39,7 +39,7 @@ _NOTE = "Fråga hur det gick förra gången, och vad kommunen själv betalar."
 def between_meetings(cast: Cast, today: date) -> None:
     """Play delegated decisions, a requested item, agenda drafting, replies and year plans."""
     _decide(cast, workday(today - _AGO))
-    services.wait(
+    services.enqueue_matter(
         **cast.office,
         body_id=cast.board.id,
         reason=WaitingReason.WISHED,
@@ -83,7 +83,7 @@ def _decide(cast: Cast, day: date) -> None:
 
 def _write(cast: Cast, meeting: Meeting) -> None:
     """Plan how long an item takes, let somebody else write it with the office, add an election."""
-    own = next(row for row in item_queries.agenda(cast.session, meeting.id) if row.annexes)
+    own = next(row for row in item_queries.load_agenda(cast.session, meeting.id) if row.annexes)
     agenda.edit_item(
         **cast.on(meeting),
         item_id=own.id,
@@ -103,7 +103,7 @@ def _write(cast: Cast, meeting: Meeting) -> None:
 def _answer(cast: Cast, meeting: Meeting) -> None:
     """Let some answer the summons to the next meeting, and one keep a note on its papers."""
     session = cast.session
-    asked = {row.person_id for row in queries.replies(session, meeting.id)}
+    asked = {row.person_id for row in queries.list_replies(session, meeting.id)}
     for key, answer, comment in _ANSWERS:
         if (person_id := cast.people[key].id) in asked:
             replying.give_answer(
@@ -114,16 +114,16 @@ def _answer(cast: Cast, meeting: Meeting) -> None:
                 answer=answer,
                 comment=comment,
             )
-    item = next(row for row in item_queries.agenda(session, meeting.id) if row.annexes)
+    item = next(row for row in item_queries.load_agenda(session, meeting.id) if row.annexes)
     karin = acting(cast.people["karin"], Role.REGULAR)
     reader.save_note(session, actor=karin, meeting=meeting, item_id=item.id, text=_NOTE, version=0)
 
 
 def _plan_the_years(cast: Cast, today: date) -> None:
     """Adopt this year's plan as the meetings are, and propose next year's."""
-    this = calendar.propose(**cast.office, body_id=cast.board.id, year=today.year)
-    calendar.adopt(**cast.office, plan=this)
-    calendar.propose(**cast.office, body_id=cast.board.id, year=today.year + 1)
+    this = calendar.propose_plan(**cast.office, body_id=cast.board.id, year=today.year)
+    calendar.adopt_plan(**cast.office, plan=this)
+    calendar.propose_plan(**cast.office, body_id=cast.board.id, year=today.year + 1)
     reported = date(today.year, 3, 20)
     if reported < today - timedelta(days=1):
         calendar.mark_duty(

@@ -47,7 +47,7 @@ def happen(cast: Cast, meeting: Meeting, days: int) -> None:
 
 def paragraph_of(cast: Cast, meeting: Meeting, item: str) -> Paragraph:
     """Return the § that a demo agenda item became."""
-    rows = queries.paragraphs_of(cast.session, meeting.id)
+    rows = queries.list_paragraphs(cast.session, meeting.id)
     return next(one for one in rows if one.heading == ITEMS[item].heading)
 
 

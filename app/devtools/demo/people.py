@@ -77,7 +77,7 @@ class Cast:
 
     def attendance(self, meeting: Meeting) -> dict[str, int]:
         """Map each person's key to their attendance row id in a meeting."""
-        rows = {row.person_id: row.id for row in writing.attendances_of(self.session, meeting.id)}
+        rows = {row.person_id: row.id for row in writing.list_attendances(self.session, meeting.id)}
         return {key: rows[one.id] for key, one in self.people.items() if one.id in rows}
 
 

@@ -30,7 +30,7 @@ from app.meetings.minutes import services as minutes
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 from app.meetings.minutes.services import Proof, freezing, session, writing
-from app.meetings.minutes.services.decisions import list_typed
+from app.meetings.minutes.services.decisions import list_typed_clauses
 from app.meetings.minutes.services.rulings import confirm_text
 from app.meetings.signing import services as signing
 
@@ -187,14 +187,14 @@ class Player:
 
         ``sent`` are the recipients of extracts by heading, a line each.
         """
-        for row in minutes_queries.paragraphs_of(self.session, meeting.id):
+        for row in minutes_queries.list_paragraphs(self.session, meeting.id):
             writing.save_paragraph(
                 **self.cast.on(meeting),
                 paragraph_id=row.id,
                 version=row.version_id,
                 heading=row.heading,
                 background=row.background,
-                clauses=list_typed(self.session, row)
+                clauses=list_typed_clauses(self.session, row)
                 if row.clauses
                 else _decision_without_proposal(row),
                 dispatch_to=(sent or {}).get(row.heading, ""),
@@ -205,11 +205,11 @@ class Player:
 
     def freeze(self, meeting: Meeting) -> None:
         """Freeze the minutes."""
-        freezing.freeze(**self.cast.on(meeting))
+        freezing.freeze_minutes(**self.cast.on(meeting))
 
     def version(self, meeting: Meeting) -> MinutesVersion:
         """Return the frozen minutes."""
-        return db.or_404(minutes_queries.current_version(self.session, meeting.id))
+        return db.or_404(minutes_queries.find_current_version(self.session, meeting.id))
 
     def attest(self, meeting: Meeting) -> None:
         """Let every signer sign."""
@@ -231,7 +231,7 @@ class Player:
     def sign(self, version: MinutesVersion, person_id: int) -> None:
         """Sign the minutes in the tool as a person, with an assumed two-factor proof."""
         proof = Proof(AttestationMethod.IN_TOOL, clock.today(), assurance="password_totp")
-        minutes.sign(
+        minutes.sign_version(
             self.session,
             actor=acting(self.session.get_one(Person, person_id), Role.REGULAR),
             version_id=version.id,

@@ -33,7 +33,7 @@ FEATURES_BY_NAME: Mapping[str, AbstractSet[Feature]] = {
     "app.association.reminders": {Feature.APPLICATIONS},
     "app.meetings": {Feature.MEETINGS},
     "app.meetings.calendar": {Feature.YEAR},
-    "app.meetings.calendar.routes.plan_tasks": {Feature.MEETINGS},
+    "app.meetings.calendar.routes.list_plan_tasks": {Feature.MEETINGS},
     "app.decisions": {Feature.MEETINGS},
     "app.funding": {Feature.APPLICATIONS},
     "app.funding.rulings.routes.frame": {Feature.APPLICATIONS, Feature.MONEY},

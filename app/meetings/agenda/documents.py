@@ -22,18 +22,20 @@ from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries import AnnexRow, ItemRow, sending
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries.meetings import Convened, Convenee
-from app.meetings.agenda.queries.sent import sent_data, time_and_place
+from app.meetings.agenda.queries.sent import find_sent_context_json, format_time_and_place
 
 if TYPE_CHECKING:
     from app.association.organisation.models import Association
 
 Context = dict[str, Any]
-_AFTER = {"Nytt": "Tillagt efter kallelsen", "Ändrat": "Ändrat efter kallelsen"}
+_CHANGE_LABELS = {"Nytt": "Tillagt efter kallelsen", "Ändrat": "Ändrat efter kallelsen"}
 HELD_AFTER_ALL = "Sammanträdet hålls. Beskedet om att det är inställt gäller inte längre."
-_PUBLIC = "Sammanträdet är offentligt, eftersom budgeten ska fastställas."
+_PUBLIC_MEETING_NOTICE = "Sammanträdet är offentligt, eftersom budgeten ska fastställas."
 
 
-def summons_context(session: Session, meeting: Meeting, before: Summons | None) -> Context:
+def build_summons_context(
+    session: Session, meeting: Meeting, previous_summons: Summons | None
+) -> Context:
     """Build the context for the summons template (KALLELSE) from the current meeting.
 
     With ``previous_summons`` it is a revised summons, and the differences are marked. Each item
@@ -45,7 +47,7 @@ def summons_context(session: Session, meeting: Meeting, before: Summons | None) 
     body = meeting.body
     if body.kind is not BodyKind.BOARD:
         charter = charter.adapt_to_body(body.name)
-    papers = item_queries.annexes(session, meeting.id)
+    annexes = item_queries.list_annexes(session, meeting.id)
     today = clock.today().isoformat()
     context: Context = {
         "forbund": build_letterhead(association),
@@ -56,33 +58,35 @@ def summons_context(session: Session, meeting: Meeting, before: Summons | None) 
         "rubrik": f"Kallelse till {format_genitive(format_mid_sentence(body.name))} sammanträde",
         "reviderad": "",
         "andringar": [],
-        "tid": time_and_place(meeting),
-        "sammankallande": _convener(session, meeting, association),
-        **_called(sending.convened(session, meeting)),
-        "arenden": _items(
-            item_queries.agenda(session, meeting.id, papers),
+        "tid": format_time_and_place(meeting),
+        "sammankallande": _format_convener(session, meeting, association),
+        **_build_convened_columns(sending.load_convened(session, meeting)),
+        "arenden": _build_item_contexts(
+            item_queries.load_agenda(session, meeting.id, annexes),
             charter.proposal_words.strip().rstrip(":"),
             meeting.starts_at,
         ),
-        "ovriga_bilagor": [_annex(paper) for paper in papers if paper.item_id is None],
+        "ovriga_bilagor": [
+            _build_annex_context(annex) for annex in annexes if annex.item_id is None
+        ],
     }
-    if budget_items := item_queries.budget_item_ids(session, meeting):
-        context |= {"offentligt": _PUBLIC, "budgetarenden": budget_items}
+    if budget_items := item_queries.list_budget_item_ids(session, meeting):
+        context |= {"offentligt": _PUBLIC_MEETING_NOTICE, "budgetarenden": budget_items}
         # Among the details, which an office's own Word template prints too.
-        context["tid"]["detaljer"] = f"{_PUBLIC}\n{meeting.details}".strip()
-    earlier = before.data if before else {}
-    if earlier:
-        marks = changes.mark_changes(earlier, context)
+        context["tid"]["detaljer"] = f"{_PUBLIC_MEETING_NOTICE}\n{meeting.details}".strip()
+    previous_context = previous_summons.data if previous_summons else {}
+    if previous_context:
+        marks = changes.mark_changes(previous_context, context)
         for item in context["arenden"]:
             item["andrad"] = marks.get(item["id"], "")
         context["reviderad"] = f"Reviderad {today}"
-        context["andringar"] = changes.change_sentences(earlier, context)
+        context["andringar"] = changes.describe_changes(previous_context, context)
         if meeting.state is MeetingState.DRAFTING:  # it was cancelled after the earlier summons
             context["andringar"].insert(0, HELD_AFTER_ALL)
     return context
 
 
-def _convener(session: Session, meeting: Meeting, association: Association) -> str:
+def _format_convener(session: Session, meeting: Meeting, association: Association) -> str:
     """Return the convener's name and role, or the association's name if there is none.
 
     The role in the body that meets is preferred to the person's job title.
@@ -92,22 +96,26 @@ def _convener(session: Session, meeting: Meeting, association: Association) -> s
         return association.name
     seats = organisation_queries.list_person_seats(session, person.id)
     day = meeting.held_on
-    held = [
+    current_seats = [
         seat
         for seat in seats
         if seat.valid_from <= day and (seat.valid_to is None or seat.valid_to >= day)
     ]
-    here = [seat.role_word for seat in held if seat.body_id == meeting.body_id]
-    role = next(iter([*here, person.title, *(seat.role_word for seat in held)]), "")
+    roles_in_body = [seat.role_word for seat in current_seats if seat.body_id == meeting.body_id]
+    role = next(
+        iter([*roles_in_body, person.title, *(seat.role_word for seat in current_seats)]), ""
+    )
     return f"{person.name}, {role}" if role else person.name
 
 
-def _called(convened: Convened) -> dict[str, list[dict[str, str]]]:
+def _build_convened_columns(convened: Convened) -> dict[str, list[dict[str, str]]]:
     columns = zip(changes.COLUMNS, convened, strict=True)
-    return {column: [_person(one) for one in people] for column, people in columns}
+    return {
+        column: [_build_person_context(person) for person in people] for column, people in columns
+    }
 
 
-def _person(person: Convenee) -> dict[str, str]:
+def _build_person_context(person: Convenee) -> dict[str, str]:
     return {
         "namn": person.name,
         "roll": person.role,
@@ -116,7 +124,7 @@ def _person(person: Convenee) -> dict[str, str]:
     }
 
 
-class SinceSent(NamedTuple):
+class ChangesSinceSummons(NamedTuple):
     """How the current agenda differs from the summons that was sent."""
 
     marks: Mapping[int, str]  # by item id: "Tillagt efter kallelsen", "Ändrat efter kallelsen"
@@ -126,33 +134,48 @@ class SinceSent(NamedTuple):
         return bool(self.marks or self.gone)
 
 
-def since_sent(
-    session: Session, meeting: Meeting, items: Sequence[ItemRow], data: str | None = None
-) -> SinceSent:
+def compute_changes_since_summons(
+    session: Session, meeting: Meeting, items: Sequence[ItemRow], summons_json: str | None = None
+) -> ChangesSinceSummons:
     """Compare the current agenda with the summons that was last sent.
 
     Pass ``summons_json``, the stored context of that summons, if it is already loaded.
     """
     if meeting.state is not MeetingState.SUMMONED:
-        return SinceSent({}, ())
-    data = data or sent_data(session, meeting.id)
-    if not data:
-        return SinceSent({}, ())
-    sent, now = json.loads(data), {"arenden": _items(items, "", meeting.starts_at)}
-    left = {item.id for item in items}
-    gone = tuple(item["rubrik"] for item in sent["arenden"] if item["id"] not in left)
-    marks = {item_id: _AFTER[mark] for item_id, mark in changes.mark_changes(sent, now).items()}
-    return SinceSent(marks, gone)
+        return ChangesSinceSummons({}, ())
+    summons_json = summons_json or find_sent_context_json(session, meeting.id)
+    if not summons_json:
+        return ChangesSinceSummons({}, ())
+    sent_context, current_context = (
+        json.loads(summons_json),
+        {"arenden": _build_item_contexts(items, "", meeting.starts_at)},
+    )
+    current_ids = {item.id for item in items}
+    removed_headings = tuple(
+        item["rubrik"] for item in sent_context["arenden"] if item["id"] not in current_ids
+    )
+    marks = {
+        item_id: _CHANGE_LABELS[mark]
+        for item_id, mark in changes.mark_changes(sent_context, current_context).items()
+    }
+    return ChangesSinceSummons(marks, removed_headings)
 
 
-def _items(items: Sequence[ItemRow], lead: str, starts_at: time) -> list[Context]:
-    times = agenda.starting_times(starts_at, [item.details.planned_minutes for item in items])
-    return [_item(item, lead, at) for item, at in zip(items, times, strict=True)]
+def _build_item_contexts(
+    items: Sequence[ItemRow], proposal_intro: str, starts_at: time
+) -> list[Context]:
+    times = agenda.format_starting_times(
+        starts_at, [item.details.planned_minutes for item in items]
+    )
+    return [
+        _build_item_context(item, proposal_intro, start_time)
+        for item, start_time in zip(items, times, strict=True)
+    ]
 
 
-def _item(item: ItemRow, lead: str, at: str) -> Context:
+def _build_item_context(item: ItemRow, proposal_intro: str, start_time: str) -> Context:
     blocks = item.blocks
-    points = _points(item, blocks)
+    bullets = _extract_bullets(item, blocks)
     return {
         "id": item.id,
         "slag": item.kind.value,
@@ -162,33 +185,33 @@ def _item(item: ItemRow, lead: str, at: str) -> Context:
         "rubrik": item.heading,
         "dnr": item.case_number,
         "andrad": "",
-        "tid": at,
+        "tid": start_time,
         "val": item.election,
         "foredragande": f"Föredragande: {item.presenter}" if item.presenter else "",
-        "bakgrund": [] if points else blocks,
-        "foreslas_inledning": lead if item.clauses else "",
+        "bakgrund": [] if bullets else blocks,
+        "foreslas_inledning": proposal_intro if item.clauses else "",
         "att": list(item.clauses),
-        "punkter": points,
-        "bilagor": [_annex(paper) for paper in item.annexes],
+        "punkter": bullets,
+        "bilagor": [_build_annex_context(annex) for annex in item.annexes],
     }
 
 
-def _annex(paper: AnnexRow) -> dict[str, str]:
+def _build_annex_context(annex: AnnexRow) -> dict[str, str]:
     return {
-        "nr": str(paper.number),
-        "titel": paper.title,
-        "text": f"Bilaga {paper.number}, {paper.title}",
-        "sha256": paper.sha256,
-        "sekretess": paper.secrecy,
+        "nr": str(annex.number),
+        "titel": annex.title,
+        "text": f"Bilaga {annex.number}, {annex.title}",
+        "sha256": annex.sha256,
+        "sekretess": annex.secrecy,
     }
 
 
-def _points(item: ItemRow, blocks: Sequence[Any]) -> list[str]:
+def _extract_bullets(item: ItemRow, blocks: Sequence[Any]) -> list[str]:
     """Return an information item's bullets, when its text is nothing but bullets."""
     if item.kind is not ItemKind.INFORMATION:
         return []
-    points = [block.get("punkt") if len(block) == 1 else None for block in blocks]
-    return [] if None in points else [str(point) for point in points]
+    bullets = [block.get("punkt") if len(block) == 1 else None for block in blocks]
+    return [] if None in bullets else [str(bullet) for bullet in bullets]
 
 
 def summons_filename(meeting: Meeting, version: int) -> str:

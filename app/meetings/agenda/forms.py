@@ -29,12 +29,12 @@ if TYPE_CHECKING:
 _NOBODY = 0
 
 
-def _secrecy(what: str) -> forms.TextField:
+def _build_secrecy_field(subject: str) -> forms.TextField:
     return forms.TextField(
         "Sekretess",
         limit=200,
         description=(
-            f"Bestämmelsen, till exempel 26 kap. 1 § OSL, om {what} kan omfattas av sekretess. "
+            f"Bestämmelsen, till exempel 26 kap. 1 § OSL, om {subject} kan omfattas av sekretess. "
             "Kallelsen läses då efter inloggning i stället för att bifogas."
         ),
     )
@@ -78,7 +78,7 @@ class MeetingForm(forms.EditForm):
 
         It has the body field only when there are several ``bodies`` to choose from.
         """
-        form = cls(data=_planned(meeting) if meeting else None)
+        form = cls(data=_meeting_form_data(meeting) if meeting else None)
         if len(bodies) > 1:
             form.body_id.choices = {str(body.id): body.name for body in bodies}
         else:
@@ -88,7 +88,7 @@ class MeetingForm(forms.EditForm):
         }
         return form
 
-    def suggest(self, person_id: int, latest: Meeting | None) -> None:
+    def prefill(self, person_id: int, latest: Meeting | None) -> None:
         """Prefill the user as convener, and the latest meeting's hours and place."""
         self.convener_id.data = person_id
         if latest is not None:
@@ -101,9 +101,9 @@ class MeetingForm(forms.EditForm):
         return super().service_kwargs | {"convener_id": self.convener_id.data or None}
 
 
-def _planned(meeting: Meeting) -> dict[str, Any]:
-    same = ("held_on", "starts_at", "ends_at", "place", "details", "digital_link")
-    return {name: getattr(meeting, name) for name in same} | {
+def _meeting_form_data(meeting: Meeting) -> dict[str, Any]:
+    copied_fields = ("held_on", "starts_at", "ends_at", "place", "details", "digital_link")
+    return {name: getattr(meeting, name) for name in copied_fields} | {
         "ends_on": meeting.hours.other_day,
         "convener_id": meeting.convener_id or _NOBODY,
         "version": meeting.version_id,
@@ -142,7 +142,7 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
         [Optional()],
         description="Starttiderna räknas ut från när sammanträdet börjar.",
     )
-    secrecy = _secrecy("ärendet")
+    secrecy = _build_secrecy_field("ärendet")
     case_id = SelectField(
         "Ärende i diariet",
         [Optional()],
@@ -167,7 +167,9 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
         **kwargs: Any,
     ) -> ItemForm:
         """Return the form filled from an item, or empty for a new one."""
-        stored = {"subordinate": subordinate, "version": 1} if item is None else typed(item)
+        stored = (
+            {"subordinate": subordinate, "version": 1} if item is None else item_form_data(item)
+        )
         form = cls(data=stored, **kwargs)
         form.case_id.choices = {"0": "Inget ärende i diariet"} | cases
         return form
@@ -175,15 +177,17 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
     def to_values(self) -> dict[str, Any]:
         """Return the submitted values as keyword arguments for the item services."""
         details = ((name, self[name].data) for name in ItemDetails.__slots__)
-        same, given = (
+        copied_fields, submitted = (
             ("heading", "kind", "background", "presenter", "subordinate"),
             self.service_kwargs,
         )
         return {
-            **{name: given[name] for name in same},
+            **{name: submitted[name] for name in copied_fields},
             "clauses": self.clause_texts,
             "case_id": self.case_id.data or None,
-            "details": ItemDetails(**{name: one for name, one in details if one is not None}),
+            "details": ItemDetails(
+                **{name: detail for name, detail in details if detail is not None}
+            ),
         }
 
     @property
@@ -192,11 +196,18 @@ class ItemForm(forms.ClauseForm, forms.EditForm):
         return any(text.strip() for text in self.clause_texts)
 
 
-def typed(item: AgendaItem) -> dict[str, Any]:
+def item_form_data(item: AgendaItem) -> dict[str, Any]:
     """Return the form data that corresponds to a saved agenda item."""
-    same = ("heading", "kind", "background", "presenter", "subordinate", *ItemDetails.__slots__)
+    copied_fields = (
+        "heading",
+        "kind",
+        "background",
+        "presenter",
+        "subordinate",
+        *ItemDetails.__slots__,
+    )
     return {
-        **{name: getattr(item, name) for name in same},
+        **{name: getattr(item, name) for name in copied_fields},
         "clauses": list(item.free_texts),
         "case_id": item.case_id or _NOBODY,
         "version": item.version_id,
@@ -308,7 +319,7 @@ class RenameForm(forms.InlineConflictForm):
     """A new title for an annex, and whether it may be secret."""
 
     title = forms.TextField("Titel", "Fyll i bilagans titel.", limit=200)
-    secrecy = _secrecy("bilagan")
+    secrecy = _build_secrecy_field("bilagan")
 
 
 class InviteesForm(forms.InlineConflictForm):
@@ -319,17 +330,19 @@ class InviteesForm(forms.InlineConflictForm):
         """Return the form with a choice for each person."""
         parts = {"": "Nej"} | {str(part): words for part, words in PART_WORDS.items()}
         fields = {
-            f"person-{one.id}": SelectField(one.label, choices=parts, validate_choice=False)
-            for one in people
+            f"person-{person.id}": SelectField(person.label, choices=parts, validate_choice=False)
+            for person in people
         }
-        stored = {f"person-{one.id}": chosen.get(one.id, "") for one in people}
+        stored = {f"person-{person.id}": chosen.get(person.id, "") for person in people}
         return cls.with_fields(fields, data=stored)
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The invitees as keyword arguments for the service; unknown parts are left out."""
         chosen = [(name.partition("-")[2], part) for name, part in super().service_kwargs.items()]
-        invited = [(int(at), InviteePart(part)) for at, part in chosen if part in PART_WORDS]
+        invited = [
+            (int(person_id), InviteePart(part)) for person_id, part in chosen if part in PART_WORDS
+        ]
         return {"invited": invited}
 
 

@@ -23,7 +23,7 @@ from app.meetings.agenda.domain.agenda import ItemKind, StandingPart, WaitingRea
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
 
 
-def _plain_day(context: DefaultExecutionContext) -> date:
+def _default_day_from_held_on(context: DefaultExecutionContext) -> date:
     """Return ``held_on`` as the column default for ``Meeting.day``."""
     values: dict[str, date] = cast("Any", context).get_current_parameters()
     return values["held_on"]
@@ -48,7 +48,9 @@ class Meeting(Base):
     case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"))  # where its records go
     held_on: Mapped[date]
     # The date as used in URLs and on pages; it tells apart meetings on the same day.
-    day: Mapped[MeetingDate] = mapped_column(OccasionType, unique=True, default=_plain_day)
+    day: Mapped[MeetingDate] = mapped_column(
+        OccasionType, unique=True, default=_default_day_from_held_on
+    )
     starts_at: Mapped[time]
     ends_at: Mapped[time]
     ends_on: Mapped[date | None]  # when that is another day

@@ -14,7 +14,12 @@ from app.kernel.core import clock, days
 from app.kernel.http.ui import clock_time, long_date
 from app.kernel.mail.outbox import OutboxMessage, queue_mail, to_attachment
 from app.kernel.mail.templating import Email, format_body, queue_rendered, render_email, render_text
-from app.meetings.agenda.domain import SUMMONS_WORDS, MeetingState, SummonsKind, day_in_words
+from app.meetings.agenda.domain import (
+    SUMMONS_WORDS,
+    MeetingState,
+    SummonsKind,
+    format_day_with_weekday,
+)
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.queries.meetings import Convenee
 
@@ -175,7 +180,7 @@ def _render_cancellation(meeting: Meeting, mailing: Mailing) -> Email:
 def _format_known_day(meeting: Meeting, mailing: Mailing) -> str:
     """Use the date in the summons that people have, if the meeting has been moved since."""
     known = str(mailing.earlier.get("tid", {}).get("dag", ""))
-    return meeting.day.text if known in {"", day_in_words(meeting.held_on)} else known
+    return meeting.day.text if known in {"", format_day_with_weekday(meeting.held_on)} else known
 
 
 def _format_time(summons: Mapping[str, Any]) -> str:

@@ -11,17 +11,17 @@ from app.kernel.core.actor import (
     is_signed_in,
     permission,
 )
-from app.meetings.agenda.domain import agenda_is_shared
+from app.meetings.agenda.domain import is_agenda_shared
 from app.meetings.agenda.domain.agenda import ItemAccess
 from app.meetings.agenda.models import Meeting
 
 
 def in_its_body(actor: Actor | None, obj: object | None) -> bool:
     """Return whether the actor has a seat in the meeting's body; also accepts list rows."""
-    body = getattr(obj, "body_id", None)
-    if actor is None or body is None:
+    body_id_of_meeting = getattr(obj, "body_id", None)
+    if actor is None or body_id_of_meeting is None:
         return actor is not None
-    return any(body_id == body for _, body_id in actor.seats)
+    return any(body_id == body_id_of_meeting for _, body_id in actor.seats)
 
 
 def chairs_its_body(actor: Actor | None, obj: object | None) -> bool:
@@ -35,7 +35,7 @@ def is_shared(_actor: Actor | None, obj: object | None) -> bool:
     """Return whether the meeting's agenda has been sent out (rule O5)."""
     if not isinstance(obj, Meeting):
         return True
-    return agenda_is_shared(obj.state, obj.calendar_sequence)
+    return is_agenda_shared(obj.state, obj.calendar_sequence)
 
 
 def is_summoned_ahead(actor: Actor | None, obj: object | None) -> bool:
@@ -50,7 +50,7 @@ def is_summoned_ahead(actor: Actor | None, obj: object | None) -> bool:
     meeting: Any = obj  # a Meeting or a row of one
     if getattr(meeting, "body_id", None) is None or getattr(meeting, "held_on", None) is None:
         return False
-    return agenda_is_shared(meeting.state, meeting.calendar_sequence) and any(
+    return is_agenda_shared(meeting.state, meeting.calendar_sequence) and any(
         seat.covers(meeting.body_id, meeting.held_on) for seat in actor.coming_seats
     )
 

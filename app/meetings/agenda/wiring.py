@@ -12,7 +12,7 @@ from app.kernel.jobs import worker
 from app.meetings.agenda import domain, policies, routes
 from app.meetings.agenda.domain.outside import SENTENCES as OUTSIDE_SENTENCES
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.meetings import MovedMeeting, own_cases
+from app.meetings.agenda.queries.meetings import MovedMeeting, select_meeting_case_ids
 from app.meetings.agenda.routes import (  # add pages
     agenda,
     by_link,
@@ -34,19 +34,19 @@ def init_app(app: Flask) -> None:
     app.url_map.converters["day"] = routes.DayConverter
     app.register_blueprint(routes.pages)
     app.register_blueprint(by_link.pages)
-    app.add_template_global(routes.tabs_of, "meeting_tabs")
+    app.add_template_global(routes.build_meeting_tabs, "meeting_tabs")
     app.add_template_global(parts.item_url, "agenda_item_url")
-    app.add_template_global(parts.open_item, "open_agenda_item")
-    app.register_error_handler(MovedMeeting, routes.lead_on)
+    app.add_template_global(parts.append_open_item, "open_agenda_item")
+    app.register_error_handler(MovedMeeting, routes.redirect_moved_meeting)
     register_renderer("kallelse", summoning.render_summons)
-    register.case_panels.subscribe(workspace.meeting_panel)
-    register.meeting_cases.subscribe(own_cases)
-    seat_used.subscribe(sending.called_by_seat)
-    hooks.tasks.subscribe(tasks.summons_tasks)
-    hooks.tasks.subscribe(agenda.author_tasks)
-    hooks.tasks.subscribe(tasks.reply_tasks)
+    register.case_panels.subscribe(workspace.build_case_panel)
+    register.meeting_cases.subscribe(select_meeting_case_ids)
+    seat_used.subscribe(sending.was_summoned_during_seat)
+    hooks.tasks.subscribe(tasks.list_summons_tasks)
+    hooks.tasks.subscribe(agenda.list_author_tasks)
+    hooks.tasks.subscribe(tasks.list_reply_tasks)
     worker.periodic_tasks.subscribe(unless_hidden(summoning.remind_unopened))
-    worker.periodic_tasks.subscribe(worker.throttle(replying.ask_after_lost_seats))
+    worker.periodic_tasks.subscribe(worker.throttle(replying.update_substitutes_after_lost_seats))
     menu.add_item(
         app,
         "Möten",

@@ -12,13 +12,13 @@ from app.association.organisation.domain import (
 from app.documents.word import Properties, Value
 from app.kernel.core import clock
 from app.kernel.text.swedish import format_day
-from app.meetings.calendar.domain import DeadlineKind, Duty, deadlines
+from app.meetings.calendar.domain import DeadlineKind, Duty, compute_deadlines
 from app.meetings.calendar.models import MeetingPlan, PlannedMeeting
 
 Context = dict[str, Value]
 
 
-def plan_context(
+def build_plan_context(
     plan: MeetingPlan,
     days: Iterable[PlannedMeeting],
     charter: Charter,
@@ -29,7 +29,7 @@ def plan_context(
 ) -> Context:
     """Build the context for the meeting plan's template (SAMMANTRADESPLAN)."""
     day = clock.local_date(plan.adopted_at) if plan.adopted_at else today
-    adopted = f"fastställd {day.isoformat()}" if plan.adopted_at else "förslag"
+    status_text = f"fastställd {day.isoformat()}" if plan.adopted_at else "förslag"
     return {
         "forbund": build_letterhead(association),
         "dokumenttyp": "Sammanträdesplan",
@@ -38,16 +38,18 @@ def plan_context(
         "dnr": "",
         "rubrik": f"Sammanträdesplan {plan.year}",
         "inledning": (
-            f"{format_genitive(plan.body.name)} sammanträden {plan.year} ({adopted}). "
+            f"{format_genitive(plan.body.name)} sammanträden {plan.year} ({status_text}). "
             "Ansökningar som ska "
             "tas upp vid ett sammanträde ska ha kommit in senast den dag som anges."
         ),
-        "sammantraden": [_meeting(day, charter) for day in days],
-        "arsuppgifter": [_duty(duty) for duty in duties],
+        "sammantraden": [_build_meeting_row(day, charter) for day in days],
+        "arsuppgifter": [_build_duty_row(duty) for duty in duties],
     }
 
 
-def plan_properties(plan: MeetingPlan, association: Letterhead, created: datetime) -> Properties:
+def build_plan_properties(
+    plan: MeetingPlan, association: Letterhead, created: datetime
+) -> Properties:
     """Build the Word document properties (title, author, ...) of a meeting plan."""
     return Properties(
         title=f"Sammanträdesplan {plan.year}",
@@ -59,27 +61,29 @@ def plan_properties(plan: MeetingPlan, association: Letterhead, created: datetim
     )
 
 
-def _meeting(day: PlannedMeeting, charter: Charter) -> Context:
-    held = day.meeting or day  # the day follows the meeting once it has become one
-    left = () if day.cancelled else deadlines(held.held_on, charter)
-    days = dict.fromkeys(DeadlineKind, "–") | {one.kind: short_day(one.day) for one in left}
+def _build_meeting_row(day: PlannedMeeting, charter: Charter) -> Context:
+    meeting = day.meeting or day  # the day follows the meeting once it has become one
+    meeting_deadlines = () if day.cancelled else compute_deadlines(meeting.held_on, charter)
+    days_by_kind = dict.fromkeys(DeadlineKind, "–") | {
+        deadline.kind: format_short_day(deadline.day) for deadline in meeting_deadlines
+    }
     return {
-        "dag": short_day(held.held_on, weekday=True),
-        "tid": "inställt" if day.cancelled else held.hours.text.removeprefix("kl. "),
-        "plats": held.place,
-        "sok_senast": days[DeadlineKind.APPLY],
-        "grupp": days[DeadlineKind.GROUP],
-        "kallelse": days[DeadlineKind.SUMMONS],
-        "justering": days[DeadlineKind.ATTESTATION],
+        "dag": format_short_day(meeting.held_on, weekday=True),
+        "tid": "inställt" if day.cancelled else meeting.hours.text.removeprefix("kl. "),
+        "plats": meeting.place,
+        "sok_senast": days_by_kind[DeadlineKind.APPLY],
+        "grupp": days_by_kind[DeadlineKind.GROUP],
+        "kallelse": days_by_kind[DeadlineKind.SUMMONS],
+        "justering": days_by_kind[DeadlineKind.ATTESTATION],
     }
 
 
-def short_day(day: date, *, weekday: bool = False) -> str:
+def format_short_day(day: date, *, weekday: bool = False) -> str:
     """Return "fre 24 feb", or without the weekday."""
     pattern = "EEE d MMM" if weekday else "d MMM"
     return format_day(day, pattern).replace(".", "")
 
 
-def _duty(duty: Duty) -> Context:
+def _build_duty_row(duty: Duty) -> Context:
     done = f"{duty.done_on.isoformat()}, {duty.shown_reference}" if duty.done_on else ""
-    return {"uppgift": duty.heading, "senast": short_day(duty.due_on), "gjort": done}
+    return {"uppgift": duty.heading, "senast": format_short_day(duty.due_on), "gjort": done}

@@ -14,9 +14,9 @@ from app.kernel.text.swedish import format_day
 
 _DAY = timedelta(days=1)
 _POSTING_DAYS = 2  # rule K19
-_CLOSE = 14
-_NEAR = 21
-_WEEKS = 52
+_MIN_DAYS_BETWEEN_MEETINGS = 14
+_MIN_DAYS_FROM_PLANNED = 21
+_LAST_COMMON_WEEK = 52
 
 
 class DeadlineKind(StrEnum):
@@ -53,36 +53,39 @@ class Deadline:
         return DEADLINE_WORDS[self.kind]
 
 
-def deadlines(held_on: date, charter: Charter) -> tuple[Deadline, ...]:
+def compute_deadlines(held_on: date, charter: Charter) -> tuple[Deadline, ...]:
     """Compute a meeting's deadlines from its date, in order.
 
     A deadline before the meeting that falls on a day off moves back to a working day, never
     forward. The last day of attestation is counted as the law counts it (rule K7) and moved back in
     the same way. The notice is posted at the latest the second day after that (rule K19).
     """
-    attested = _working(held_on + timedelta(days=charter.attestation_days))
-    before = (
+    attestation_day = _working_day_on_or_before(held_on + timedelta(days=charter.attestation_days))
+    days_before = (
         (DeadlineKind.APPLY, charter.application_days),
         (DeadlineKind.GROUP, charter.group_days),
         (DeadlineKind.SUMMONS, charter.summons_days),
     )
     return (
-        *(Deadline(kind, _working(held_on - timedelta(days=days))) for kind, days in before),
+        *(
+            Deadline(kind, _working_day_on_or_before(held_on - timedelta(days=days)))
+            for kind, days in days_before
+        ),
         Deadline(DeadlineKind.MEETING, held_on),
-        Deadline(DeadlineKind.ATTESTATION, attested),
-        Deadline(DeadlineKind.POSTING, attested + timedelta(days=_POSTING_DAYS)),
+        Deadline(DeadlineKind.ATTESTATION, attestation_day),
+        Deadline(DeadlineKind.POSTING, attestation_day + timedelta(days=_POSTING_DAYS)),
     )
 
 
-def _working(day: date) -> date:
+def _working_day_on_or_before(day: date) -> date:
     """Return the day itself, or the working day before it."""
     while is_day_off(day):
         day -= _DAY
     return day
 
 
-def proposed_days(
-    earlier: Iterable[date], year: int, planned: Iterable[date] = ()
+def propose_meeting_days(
+    earlier_days: Iterable[date], year: int, planned: Iterable[date] = ()
 ) -> dict[date, date]:
     """Propose a year's meeting days from an earlier year's: the same week and weekday.
 
@@ -90,69 +93,74 @@ def proposed_days(
     and a day outside the year (week 53) to the nearest inside it; no two share a day. A day close
     to one already ``planned`` is left out.
     """
-    kept = set(planned)
-    found: dict[date, date] = {}
-    for day in sorted(set(earlier)):
-        wanted = _same_week(day, year)
-        if all(abs((wanted - other).days) > _NEAR for other in kept):
-            found[_nearest(wanted, year, set(found))] = day
-    return found
+    planned_days = set(planned)
+    old_day_by_new: dict[date, date] = {}
+    for day in sorted(set(earlier_days)):
+        target_day = _same_weekday_in_year(day, year)
+        if all(abs((target_day - other).days) > _MIN_DAYS_FROM_PLANNED for other in planned_days):
+            old_day_by_new[_nearest_free_working_day(target_day, year, set(old_day_by_new))] = day
+    return old_day_by_new
 
 
-def _same_week(day: date, year: int) -> date:
-    week = min(day.isocalendar().week, _WEEKS)
-    found = date.fromisocalendar(year, week, day.isoweekday())
-    return max(date(year, 1, 1), min(found, date(year, 12, 31)))
+def _same_weekday_in_year(day: date, year: int) -> date:
+    week = min(day.isocalendar().week, _LAST_COMMON_WEEK)
+    same_weekday = date.fromisocalendar(year, week, day.isoweekday())
+    return max(date(year, 1, 1), min(same_weekday, date(year, 12, 31)))
 
 
-def _nearest(day: date, year: int, taken: set[date]) -> date:
+def _nearest_free_working_day(day: date, year: int, used_days: set[date]) -> date:
     """Return the nearest unused working day within the year; the later one on a tie."""
-    around = (day + sign * n * _DAY for n in range(366) for sign in (1, -1))
+    candidates = (day + sign * n * _DAY for n in range(366) for sign in (1, -1))
     return next(
-        found
-        for found in around
-        if found.year == year and found not in taken and not is_day_off(found)
+        candidate
+        for candidate in candidates
+        if candidate.year == year and candidate not in used_days and not is_day_off(candidate)
     )
 
 
-def _off(day: date) -> str:
+def _describe_day_off(day: date) -> str:
     """Return the Swedish name for a day off: a holiday, or its weekday."""
     if is_holiday(day):
         return "helgdag eller helgdagsafton"
     return format_day(day, "EEEE")
 
 
-def shortcomings(days: Iterable[date], year: int, today: date) -> list[str]:
+def check_meeting_plan(days: Iterable[date], year: int, today: date) -> list[str]:
     """Return Swedish warnings about a year's meeting days (rules F18, F20).
 
     Past days cannot be changed, so they give no warnings.
     """
-    held = sorted(set(days))
-    coming = [day for day in held if day >= today]
-    found = [f"D{_long(day)[1:]} är en {_off(day)}." for day in coming if is_day_off(day)]
-    found += [
-        f"Det är mindre än två veckor mellan {_long(one)} och {_long(other)}."
-        for one, other in pairwise(held)
-        if (other - one).days < _CLOSE and other >= today
+    sorted_days = sorted(set(days))
+    coming = [day for day in sorted_days if day >= today]
+    warnings = [
+        f"D{_format_long_day(day)[1:]} är en {_describe_day_off(day)}."
+        for day in coming
+        if is_day_off(day)
     ]
-    if _none_between(date(year, 9, 1), date(year, 11, 30), held, today):
-        found.append(
+    warnings += [
+        f"Det är mindre än två veckor mellan {_format_long_day(first_day)} och "
+        f"{_format_long_day(next_day)}."
+        for first_day, next_day in pairwise(sorted_days)
+        if (next_day - first_day).days < _MIN_DAYS_BETWEEN_MEETINGS and next_day >= today
+    ]
+    if _lacks_meeting_between(date(year, 9, 1), date(year, 11, 30), sorted_days, today):
+        warnings.append(
             "Inget sammanträde ligger mellan den 1 september och den 30 november, då budgeten "
             f"för {year + 1} ska beslutas."
         )
-    if _none_between(date(year, 1, 1), date(year, 3, 31), held, today):
-        found.append(
+    if _lacks_meeting_between(date(year, 1, 1), date(year, 3, 31), sorted_days, today):
+        warnings.append(
             "Inget sammanträde ligger före den 31 mars, då årsredovisningen för "
             f"{year - 1} ska vara upprättad."
         )
-    return found
+    return warnings
 
 
-def _none_between(first: date, last: date, days: Iterable[date], today: date) -> bool:
+def _lacks_meeting_between(first: date, last: date, days: Iterable[date], today: date) -> bool:
     return today <= last and not any(first <= day <= last for day in days)
 
 
-def _long(day: date) -> str:
+def _format_long_day(day: date) -> str:
     return f"den {format_day(day, 'd MMMM')}"
 
 
@@ -189,7 +197,7 @@ class DutyKind(StrEnum):
 
 # Per duty: heading, (month, day) of the first reminder and of the deadline, and the offset of the
 # year that it concerns.
-_ASKED = {
+_DUTY_SPECS = {
     DutyKind.ANNUAL_REPORT: ("Årsredovisning för {year}", (3, 1), (3, 31), -1),  # rule F20
     DutyKind.CONSULTATION: (
         "Samråd med medlemmarna om budgeten för {year}",
@@ -222,24 +230,24 @@ NOT_OURS = "Gäller inte oss"  # stored in a duty's reference
 NOT_OURS_LABEL = "Inte aktuellt"
 
 
-def duties(
-    year: int, done: Mapping[DutyKind, tuple[date, str]], began: date = date.min
+def build_duties(
+    year: int, done: Mapping[DutyKind, tuple[date, str]], started_on: date = date.min
 ) -> tuple[Duty, ...]:
     """Build a calendar year's duties in order; ``done`` has the date and reference (§ 45)."""
-    found = (
+    year_duties = (
         Duty(
             kind,
-            heading.format(year=year + about),
-            date(year, *first),
-            date(year, *last),
+            heading.format(year=year + year_offset),
+            date(year, *remind_from),
+            date(year, *due),
             *done.get(kind, ()),
         )
-        for kind, (heading, first, last, about) in _ASKED.items()
+        for kind, (heading, remind_from, due, year_offset) in _DUTY_SPECS.items()
     )
-    return tuple(replace(one, earlier=one.due_on < began) for one in found)
+    return tuple(replace(duty, earlier=duty.due_on < started_on) for duty in year_duties)
 
 
-def duty_lateness(duty: Duty, today: date) -> str:
+def compute_duty_status(duty: Duty, today: date) -> str:
     """Return "done", "earlier", "coming", "due" from the day of reminding, or "late" (F18, F20)."""
     if duty.done_on is not None:
         return "done"
@@ -250,25 +258,29 @@ def duty_lateness(duty: Duty, today: date) -> str:
     return "due" if today >= duty.remind_from else "coming"
 
 
-def outstanding(asked: Sequence[Duty], today: date) -> list[Duty]:
+def list_outstanding_duties(all_duties: Sequence[Duty], today: date) -> list[Duty]:
     """Return the duties that are due or late; of each kind only the latest that has started.
 
     Last year's samråd has no point once its budget is decided.
     """
-    decided = {one.due_on.year for one in asked if one.kind is DutyKind.BUDGET and one.done_on}
-    latest = {one.kind: one for one in asked if one.remind_from <= today}
+    budget_years = {
+        duty.due_on.year for duty in all_duties if duty.kind is DutyKind.BUDGET and duty.done_on
+    }
+    latest_by_kind = {duty.kind: duty for duty in all_duties if duty.remind_from <= today}
     return [
-        one
-        for one in asked
-        if one is latest.get(one.kind)
-        and duty_lateness(one, today) in {"due", "late"}
-        and not (one.kind is DutyKind.CONSULTATION and one.due_on.year in decided - {today.year})
+        duty
+        for duty in all_duties
+        if duty is latest_by_kind.get(duty.kind)
+        and compute_duty_status(duty, today) in {"due", "late"}
+        and not (
+            duty.kind is DutyKind.CONSULTATION and duty.due_on.year in budget_years - {today.year}
+        )
     ]
 
 
 SIZE = 400  # of the square that the wheel is drawn in
 _CENTRE = SIZE / 2
-_RIM, _HUB, _WORDS = 180.0, 96.0, 158.0
+_RIM, _HUB, _LABEL_RADIUS = 180.0, 96.0, 158.0
 _RADII = {"meeting": 128.0, "deadline": 110.0, "duty": 142.0}
 _MONTHS = ("jan", "feb", "mar", "apr", "maj", "jun", "jul", "aug", "sep", "okt", "nov", "dec")
 
@@ -306,32 +318,41 @@ class Wheel:
     today: tuple[float, float, float, float] | None = None  # a hand from the hub to the rim
 
 
-def wheel(year: int, days: Iterable[tuple[str, date, str]], today: date | None = None) -> Wheel:
+def build_wheel(
+    year: int, days: Iterable[tuple[str, date, str]], today: date | None = None
+) -> Wheel:
     """Return the wheel of a year from (kind, day, label); days of other years are left out.
 
     January begins at the top, and the year goes clockwise.
     """
     marks = tuple(
-        Mark(kind, *_point(day, _RADII[kind]), label)
+        Mark(kind, *_point_on_wheel(day, _RADII[kind]), label)
         for kind, day, label in days
         if day.year == year
     )
-    hand = (*_point(today, _HUB), *_point(today, _RIM)) if today and today.year == year else None
-    return Wheel(year, tuple(_month(year, number) for number in range(1, 13)), marks, hand)
+    hand = (
+        (*_point_on_wheel(today, _HUB), *_point_on_wheel(today, _RIM))
+        if today and today.year == year
+        else None
+    )
+    return Wheel(year, tuple(_build_month(year, number) for number in range(1, 13)), marks, hand)
 
 
-def _month(year: int, number: int) -> Month:
+def _build_month(year: int, number: int) -> Month:
     first, middle = date(year, number, 1), date(year, number, 15)
     return Month(
-        _MONTHS[number - 1], *_point(first, _HUB), *_point(first, _RIM), *_point(middle, _WORDS)
+        _MONTHS[number - 1],
+        *_point_on_wheel(first, _HUB),
+        *_point_on_wheel(first, _RIM),
+        *_point_on_wheel(middle, _LABEL_RADIUS),
     )
 
 
-def _point(day: date, radius: float) -> tuple[float, float]:
-    length = (date(day.year + 1, 1, 1) - date(day.year, 1, 1)).days
-    turn = 2 * math.pi * (day.timetuple().tm_yday - 1) / length
-    x = _CENTRE + radius * math.sin(turn)
-    y = _CENTRE - radius * math.cos(turn)
+def _point_on_wheel(day: date, radius: float) -> tuple[float, float]:
+    days_in_year = (date(day.year + 1, 1, 1) - date(day.year, 1, 1)).days
+    angle = 2 * math.pi * (day.timetuple().tm_yday - 1) / days_in_year
+    x = _CENTRE + radius * math.sin(angle)
+    y = _CENTRE - radius * math.cos(angle)
     return round(x, 1), round(y, 1)
 
 

@@ -28,7 +28,7 @@ class DayForm(InlineConflictForm):
     )
     place = TextField("Plats", "Fyll i var sammanträdet hålls.")
 
-    def suggest(self, latest: PlannedMeeting | None) -> None:
+    def prefill(self, latest: PlannedMeeting | None) -> None:
         """Prefill the hours and place of the plan's last meeting."""
         if latest is not None:
             self.starts_at.data, self.ends_at.data = latest.starts_at, latest.ends_at

@@ -11,7 +11,7 @@ from app.association.organisation.domain import Charter
 from app.kernel.core import clock, days
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.services import build_calendar_event
-from app.meetings.calendar.domain import DeadlineKind, deadlines
+from app.meetings.calendar.domain import DeadlineKind, compute_deadlines
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -47,7 +47,7 @@ def _build_meeting_event(meeting: Meeting, *, private: bool) -> Event:
 
 
 def _build_deadline_events(meeting: Meeting, charter: Charter) -> Iterable[Event]:
-    for deadline in deadlines(meeting.held_on, charter):
+    for deadline in compute_deadlines(meeting.held_on, charter):
         if deadline.kind is not DeadlineKind.MEETING:
             event = Event()
             event.add("uid", f"{deadline.kind}-{meeting.calendar_uid}")

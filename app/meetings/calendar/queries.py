@@ -17,11 +17,11 @@ from app.kernel.database.audit_log import AuditEntry
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import UNSENT, MeetingState
 from app.meetings.agenda.models import Meeting
-from app.meetings.calendar.domain import Duty, DutyKind, duties
+from app.meetings.calendar.domain import Duty, DutyKind, build_duties
 from app.meetings.calendar.models import CalendarFeed, DutyDone, MeetingPlan, PlannedMeeting
 
 
-def plan(session: Session, *, body_id: int, year: int) -> MeetingPlan | None:
+def find_plan(session: Session, *, body_id: int, year: int) -> MeetingPlan | None:
     """Return a body's plan of a year with its days and their meetings, or None."""
     return session.scalar(
         select(MeetingPlan)
@@ -33,59 +33,67 @@ def plan(session: Session, *, body_id: int, year: int) -> MeetingPlan | None:
     )
 
 
-def as_planned(meeting: Meeting) -> PlannedMeeting:
+def wrap_as_planned_day(meeting: Meeting) -> PlannedMeeting:
     """Wrap a meeting outside the plan as a PlannedMeeting; nothing is stored."""
     return PlannedMeeting(meeting=meeting, place=meeting.place, **asdict(meeting.hours))
 
 
-def days(
+def list_year_days(
     session: Session, plan: MeetingPlan | None, *, body_id: int, year: int
 ) -> list[PlannedMeeting]:
     """Return a body's meeting days in a year: the plan's, and meetings outside the plan."""
-    found = list(plan.days) if plan else []
-    known = {day.meeting_id for day in found}
-    beside = meetings_in(session, body_id=body_id, year=year)
-    found += [as_planned(meeting) for meeting in beside if meeting.id not in known]
-    return sorted(found, key=lambda day: day.hours.begins)
+    year_days = list(plan.days) if plan else []
+    planned_meeting_ids = {day.meeting_id for day in year_days}
+    year_meetings = list_meetings_in_year(session, body_id=body_id, year=year)
+    year_days += [
+        wrap_as_planned_day(meeting)
+        for meeting in year_meetings
+        if meeting.id not in planned_meeting_ids
+    ]
+    return sorted(year_days, key=lambda day: day.hours.begins)
 
 
-def planned(plan: MeetingPlan, day_id: int) -> PlannedMeeting:
+def get_planned_day(plan: MeetingPlan, day_id: int) -> PlannedMeeting:
     """Return one day of a plan; raises NotFound for another plan's."""
     return db.or_404(next((day for day in plan.days if day.id == day_id), None))
 
 
-def become_meetings(session: Session, day_ids: Sequence[int]) -> Sequence[date]:
+def list_dates_with_meetings(session: Session, day_ids: Sequence[int]) -> Sequence[date]:
     """Return the dates of the given planned days that have become meetings."""
-    made = PlannedMeeting.id.in_(day_ids) & PlannedMeeting.meeting_id.is_not(None)
-    return session.scalars(select(PlannedMeeting.held_on).where(made).order_by("held_on")).all()
+    has_meeting = PlannedMeeting.id.in_(day_ids) & PlannedMeeting.meeting_id.is_not(None)
+    return session.scalars(
+        select(PlannedMeeting.held_on).where(has_meeting).order_by("held_on")
+    ).all()
 
 
-def first_waiting(session: Session, today: date) -> date | None:
+def find_next_unadopted_day(session: Session, today: date) -> date | None:
     """Return the next day in a plan that is not adopted, and so is not yet a meeting."""
-    return db.fetch_rows(session, _select_first_waiting(today=today)).scalar()
+    return db.fetch_rows(session, _select_next_unadopted_day(today=today)).scalar()
 
 
 @db.prepared
-def _select_first_waiting(*, today: date) -> db.Statement:
-    waiting = select(func.min(PlannedMeeting.held_on)).join(MeetingPlan)
-    proposed = MeetingPlan.adopted_at.is_(None) & PlannedMeeting.meeting_id.is_(None)
-    return waiting.where(proposed, PlannedMeeting.held_on >= today)
+def _select_next_unadopted_day(*, today: date) -> db.Statement:
+    statement = select(func.min(PlannedMeeting.held_on)).join(MeetingPlan)
+    is_proposed = MeetingPlan.adopted_at.is_(None) & PlannedMeeting.meeting_id.is_(None)
+    return statement.where(is_proposed, PlannedMeeting.held_on >= today)
 
 
-def last_planned(session: Session) -> int | None:
+def find_last_planned_year(session: Session) -> int | None:
     """Return the year of the plan that most recently had a day added, or None."""
     years = select(MeetingPlan.year).join(MeetingPlan.days)
     return session.scalar(years.order_by(PlannedMeeting.id.desc()).limit(1))
 
 
-def meetings_in(session: Session, *, body_id: int, year: int) -> Sequence[Meeting]:
+def list_meetings_in_year(session: Session, *, body_id: int, year: int) -> Sequence[Meeting]:
     """Return the meetings of a body in a year, the first one first; cancelled ones left out."""
-    within = Meeting.held_on.between(date(year, 1, 1), date(year, 12, 31))
-    not_off = Meeting.state != MeetingState.CANCELLED
-    return agenda_queries.meetings(session, Meeting.body_id == body_id, within, not_off)
+    in_year = Meeting.held_on.between(date(year, 1, 1), date(year, 12, 31))
+    not_cancelled = Meeting.state != MeetingState.CANCELLED
+    return agenda_queries.list_meetings_where(
+        session, Meeting.body_id == body_id, in_year, not_cancelled
+    )
 
 
-def last_before(session: Session, *, body_id: int, year: int) -> int | None:
+def find_previous_meeting_year(session: Session, *, body_id: int, year: int) -> int | None:
     """Return the latest year before a year in which a body met, or None."""
     day = session.scalar(
         select(func.max(Meeting.held_on)).where(
@@ -95,12 +103,14 @@ def last_before(session: Session, *, body_id: int, year: int) -> int | None:
     return day.year if day else None
 
 
-def asked(session: Session, *years: int) -> tuple[Duty, ...]:
+def list_duties(session: Session, *years: int) -> tuple[Duty, ...]:
     """Return the duties of the given years, with the date and reference of those done."""
     done: dict[int, dict[DutyKind, tuple[date, str]]] = {year: {} for year in years}
     for row in db.fetch_rows(session, _select_duties_done(years=years)):
         done[row.year][row.kind] = row.done_on, row.reference
-    return tuple(one for year in years for one in duties(year, done[year], began(session)))
+    return tuple(
+        duty for year in years for duty in build_duties(year, done[year], get_start_date(session))
+    )
 
 
 @db.prepared
@@ -114,23 +124,23 @@ def _select_first_entry() -> db.Statement:
     return select(func.min(AuditEntry.at))
 
 
-def began(session: Session) -> date:
+def get_start_date(session: Session) -> date:
     """Return the day that the association started using Klubba: its first audit entry."""
-    first = db.memoize(
+    first_entry_at = db.memoize(
         session, "began", lambda: db.fetch_rows(session, _select_first_entry()).scalar()
     )
-    return clock.local_date(first) if first else date.min
+    return clock.local_date(first_entry_at) if first_entry_at else date.min
 
 
-def duty_row(session: Session, year: int, kind: DutyKind) -> DutyDone | None:
+def find_duty_done(session: Session, year: int, kind: DutyKind) -> DutyDone | None:
     return session.scalar(select(DutyDone).where(DutyDone.year == year, DutyDone.kind == kind))
 
 
-def feed_of(session: Session, person_id: int) -> CalendarFeed | None:
+def find_feed(session: Session, person_id: int) -> CalendarFeed | None:
     return session.scalar(select(CalendarFeed).where(CalendarFeed.person_id == person_id))
 
 
-def feed_owner(session: Session, token: str) -> int:
+def get_feed_owner_id(session: Session, token: str) -> int:
     """Return the id of the person that a calendar token belongs to; raises NotFound.
 
     A feed stops working when the login is closed.
@@ -144,16 +154,16 @@ def feed_owner(session: Session, token: str) -> int:
     )
 
 
-def feed_meetings(session: Session, actor: Actor, since: date) -> Sequence[Meeting]:
+def list_feed_meetings(session: Session, actor: Actor, since: date) -> Sequence[Meeting]:
     """Return the meetings from a day on that a user may see; all of them for the office."""
-    bodies = [body_id for _, body_id in actor.seats if body_id is not None]
-    own = () if is_office(actor, None) else (Meeting.body_id.in_(bodies),)
-    return agenda_queries.meetings(session, Meeting.held_on >= since, *own)
+    body_ids = [body_id for _, body_id in actor.seats if body_id is not None]
+    body_filter = () if is_office(actor, None) else (Meeting.body_id.in_(body_ids),)
+    return agenda_queries.list_meetings_where(session, Meeting.held_on >= since, *body_filter)
 
 
-def public_meetings(session: Session, since: date) -> Sequence[Meeting]:
+def list_public_meetings(session: Session, since: date) -> Sequence[Meeting]:
     """Return the board's meetings from a day on whose summons has been sent (rule O5)."""
-    return agenda_queries.meetings(
+    return agenda_queries.list_meetings_where(
         session,
         Meeting.body.has(kind=BodyKind.BOARD),
         Meeting.held_on >= since,

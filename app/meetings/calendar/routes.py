@@ -30,7 +30,7 @@ from app.kernel.http.web import (
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda.domain import STATE_WORDS
 from app.meetings.calendar import documents, domain, notifications, queries, services
-from app.meetings.calendar.domain import Duty, PlanState, deadlines
+from app.meetings.calendar.domain import Duty, PlanState, compute_deadlines
 from app.meetings.calendar.forms import DayForm, DutyForm
 from app.meetings.calendar.models import MeetingPlan, PlannedMeeting
 
@@ -40,7 +40,7 @@ if TYPE_CHECKING:
 pages = Blueprint("planning", __name__)
 YEAR = "/sammantraden/plan/<int(fixed_digits=4, min=1, max=9998):year>"
 _DAY = f"{YEAR}/<int:day_id>"
-_LATENESS = {
+_DUTY_STATUS_LABELS = {
     "earlier": ("skipped", "Före er tid i Klubba"),
     "done": ("done", "Gjort"),
     "coming": ("coming", "Kommer"),
@@ -49,16 +49,16 @@ _LATENESS = {
 }
 
 
-def _plan(session: Session, year: int) -> MeetingPlan | None:
-    return queries.plan(session, body_id=organisation.get_board(session).id, year=year)
+def _find_board_plan(session: Session, year: int) -> MeetingPlan | None:
+    return queries.find_plan(session, body_id=organisation.get_board(session).id, year=year)
 
 
-def _version_of(plan: MeetingPlan) -> int:
+def _compute_plan_version(plan: MeetingPlan) -> int:
     return editing.content_version([(day.held_on, day.starts_at, day.place) for day in plan.days])
 
 
-def _opened(session: Session, year: int) -> MeetingPlan:
-    return db.or_404(_plan(session, year))
+def _get_board_plan_or_404(session: Session, year: int) -> MeetingPlan:
+    return db.or_404(_find_board_plan(session, year))
 
 
 @pages.get("/sammantraden/plan")
@@ -73,7 +73,7 @@ def this_year() -> ViewResponse:
 def latest() -> ViewResponse:
     """Redirect to the plan that most recently had a day added."""
     return redirect_to(
-        "planning.year", year=queries.last_planned(db.session()) or clock.today().year
+        "planning.year", year=queries.find_last_planned_year(db.session()) or clock.today().year
     )
 
 
@@ -83,37 +83,37 @@ def year(year: int) -> ViewResponse:
     """Show a year's meetings with their deadlines, the annual wheel and the yearly duties."""
     session, today = db.session(), clock.today()
     charter = organisation.get_charter(session)
-    plan = _plan(session, year)
-    board = organisation.get_board(session).id
-    days = queries.days(session, plan, body_id=board, year=year)
-    asked = queries.asked(session, year)
-    planned = [day.held_on for day in days if not day.cancelled]
+    plan = _find_board_plan(session, year)
+    board_id = organisation.get_board(session).id
+    days = queries.list_year_days(session, plan, body_id=board_id, year=year)
+    year_duties = queries.list_duties(session, year)
+    planned_days = [day.held_on for day in days if not day.cancelled]
     return render_template(
         "meetings/calendar/year.html",
         year=year,
         years=year_tabs((year - 1, year, year + 1), year, "planning.year"),
         plan=plan,
         word=domain.PLAN_WORDS[plan.state] if plan else "",
-        rows=[_row(day, charter, today) for day in days],
-        lacks=domain.shortcomings(planned, year, today) if plan else [],
-        duties=[_duty(duty, today) for duty in asked],
-        wheel=domain.wheel(year, _marks(days, charter, asked), today),
-        earlier=queries.last_before(session, body_id=board, year=year),
+        rows=[_build_day_row(day, charter, today) for day in days],
+        lacks=domain.check_meeting_plan(planned_days, year, today) if plan else [],
+        duties=[_build_duty_row(duty, today) for duty in year_duties],
+        wheel=domain.build_wheel(year, _iter_wheel_marks(days, charter, year_duties), today),
+        earlier=queries.find_previous_meeting_year(session, body_id=board_id, year=year),
         may_plan=require_actor().may(domain.MAKE_PLAN),
         adopted=plan is not None and plan.state is PlanState.ADOPTED,
-        plan_version=_version_of(plan) if plan else 0,
+        plan_version=_compute_plan_version(plan) if plan else 0,
         unmade=sum(day.meeting is None for day in days),
         events=audit_log.list_entries(session, plan) if plan else [],
         calendar_href=url_for("planning.calendar"),
     )
 
 
-def _row(day: PlannedMeeting, charter: Charter, today: date) -> dict[str, Any]:
+def _build_day_row(day: PlannedMeeting, charter: Charter, today: date) -> dict[str, Any]:
     meeting = day.meeting
     held_on = meeting.day if meeting else day.held_on
     return {
         "id": day.id,
-        "day": documents.short_day(held_on, weekday=True),
+        "day": documents.format_short_day(held_on, weekday=True),
         "held_on": held_on,
         "hours": day.hours.text,
         "place": meeting.place if meeting else day.place,
@@ -121,25 +121,27 @@ def _row(day: PlannedMeeting, charter: Charter, today: date) -> dict[str, Any]:
         "state": STATE_WORDS[meeting.state] if meeting else "I planen",
         "cancelled": day.cancelled,
         "past": held_on < today,
-        "deadlines": {str(one.kind): one.day for one in deadlines(held_on, charter)},
+        "deadlines": {
+            str(deadline.kind): deadline.day for deadline in compute_deadlines(held_on, charter)
+        },
     }
 
 
-def _duty(duty: Duty, today: date) -> dict[str, Any]:
-    mark, word = _LATENESS[domain.duty_lateness(duty, today)]
+def _build_duty_row(duty: Duty, today: date) -> dict[str, Any]:
+    mark, word = _DUTY_STATUS_LABELS[domain.compute_duty_status(duty, today)]
     return {"duty": duty, "mark": mark, "word": word}
 
 
-def _marks(
-    days: list[PlannedMeeting], charter: Charter, asked: tuple[Duty, ...]
+def _iter_wheel_marks(
+    days: list[PlannedMeeting], charter: Charter, year_duties: tuple[Duty, ...]
 ) -> Iterator[tuple[str, date, str]]:
     for day in days:
         if day.cancelled:
             continue
-        for one in deadlines(day.held_on, charter):
-            kind = "meeting" if one.kind == "meeting" else "deadline"
-            yield kind, one.day, one.word
-    for duty in asked:
+        for deadline in compute_deadlines(day.held_on, charter):
+            kind = "meeting" if deadline.kind == "meeting" else "deadline"
+            yield kind, deadline.day, deadline.word
+    for duty in year_duties:
         yield "duty", duty.due_on, duty.heading
 
 
@@ -148,9 +150,9 @@ def _marks(
 def word(year: int) -> ViewResponse:
     """Download the year's meeting plan as a Word document."""
     session = db.session()
-    made = services.render_plan(session, plan=_opened(session, year))
-    name = f"Sammanträdesplan {year}.docx"
-    return download(made.content, filename=name, media_type=DOCX)
+    rendered = services.render_plan(session, plan=_get_board_plan_or_404(session, year))
+    filename = f"Sammanträdesplan {year}.docx"
+    return download(rendered.content, filename=filename, media_type=DOCX)
 
 
 @pages.post(f"{YEAR}/forslag")
@@ -159,31 +161,33 @@ def propose(year: int) -> ViewResponse:
     """Create a proposed meeting plan for the year, based on the previous year."""
     with db.transaction() as session:
         board = organisation.get_board(session)
-        services.propose(session, actor=require_actor(), body_id=board.id, year=year)
-    words = "Förslaget är skapat. Gå igenom datumen och ändra det som inte passar."
-    return flash_and_redirect(words, "planning.year", year=year)
+        services.propose_plan(session, actor=require_actor(), body_id=board.id, year=year)
+    message = "Förslaget är skapat. Gå igenom datumen och ändra det som inte passar."
+    return flash_and_redirect(message, "planning.year", year=year)
 
 
 @pages.post(f"{YEAR}/faststall")
 @requires(domain.MAKE_PLAN)
 def adopt(year: int) -> ViewResponse:
     """Adopt the year's plan, which creates a meeting for each of its days."""
-    plan = _opened(db.session(), year)
-    if VersionForm(version=_version_of(plan)).is_stale():
+    plan = _get_board_plan_or_404(db.session(), year)
+    if VersionForm(version=_compute_plan_version(plan)).is_stale():
         return redirect_to("planning.year", year=year)
     with db.transaction() as session:
-        made = services.adopt(session, actor=require_actor(), plan=plan)
-    word = pluralize(made, "1 sammanträde är planerat.", "sammanträden är planerade.")
-    return flash_and_redirect(f"Planen är fastställd. {word}", "planning.year", year=year)
+        created_count = services.adopt_plan(session, actor=require_actor(), plan=plan)
+    count_text = pluralize(
+        created_count, "1 sammanträde är planerat.", "sammanträden är planerade."
+    )
+    return flash_and_redirect(f"Planen är fastställd. {count_text}", "planning.year", year=year)
 
 
 @pages.route(f"{YEAR}/nytt", methods=GET_POST)
 @requires(domain.MAKE_PLAN)
 def add_day(year: int) -> ViewResponse:
     """Add a meeting to the plan."""
-    plan, form = _opened(db.session(), year), DayForm()
+    plan, form = _get_board_plan_or_404(db.session(), year), DayForm()
     if not form.is_submitted():
-        form.suggest(plan.days[-1] if plan.days else None)
+        form.prefill(plan.days[-1] if plan.days else None)
     if form.validate_on_submit() and form.run_service(
         services.add_day,
         actor=require_actor(),
@@ -199,8 +203,8 @@ def add_day(year: int) -> ViewResponse:
 @requires(domain.MAKE_PLAN)
 def edit_day(year: int, day_id: int) -> ViewResponse:
     """Change one meeting of the plan."""
-    plan = _opened(db.session(), year)
-    row = queries.planned(plan, day_id)
+    plan = _get_board_plan_or_404(db.session(), year)
+    row = queries.get_planned_day(plan, day_id)
     form = DayForm(obj=row)
     if not form.is_submitted():
         form.ends_on.data = row.hours.other_day
@@ -221,7 +225,7 @@ def edit_day(year: int, day_id: int) -> ViewResponse:
 def remove_day(year: int, day_id: int) -> ViewResponse:
     """Take one meeting out of the plan."""
     with db.transaction() as session:
-        plan = _opened(session, year)
+        plan = _get_board_plan_or_404(session, year)
         services.remove_day(session, actor=require_actor(), plan=plan, day_id=day_id)
     return flash_and_redirect("Sammanträdet är borttaget ur planen.", "planning.year", year=year)
 
@@ -229,33 +233,33 @@ def remove_day(year: int, day_id: int) -> ViewResponse:
 _DUTY = f"{YEAR}/uppgift/<kind>"
 
 
-def _one_asked(year: int, kind: str) -> Duty:
-    asked = queries.asked(db.session(), year)
-    return db.or_404(next((one for one in asked if one.kind == kind), None))
+def _get_duty_or_404(year: int, kind: str) -> Duty:
+    year_duties = queries.list_duties(db.session(), year)
+    return db.or_404(next((year_duty for year_duty in year_duties if year_duty.kind == kind), None))
 
 
 @pages.route(_DUTY, methods=GET_POST)
 @requires(domain.MAKE_PLAN)
 def duty(year: int, kind: str) -> ViewResponse:
     """Record when a yearly duty was done, and where that is documented."""
-    asked = _one_asked(year, kind)
-    form = DutyForm(obj=asked)
-    if form.run_on_submit(services.mark_duty, year=year, kind=asked.kind):
+    year_duty = _get_duty_or_404(year, kind)
+    form = DutyForm(obj=year_duty)
+    if form.run_on_submit(services.mark_duty, year=year, kind=year_duty.kind):
         return flash_and_redirect("Det är registrerat.", "planning.year", year=year)
-    return form.render("meetings/calendar/duty.html", year=year, duty=asked)
+    return form.render("meetings/calendar/duty.html", year=year, duty=year_duty)
 
 
 @pages.post(f"{_DUTY}/galler-inte")
 @requires(domain.MAKE_PLAN)
 def not_ours(year: int, kind: str) -> ViewResponse:
     """Record that a yearly duty does not apply to the association that year."""
-    duty: dict[str, Any] = {
+    duty_kwargs: dict[str, Any] = {
         "actor": require_actor(),
         "year": year,
-        "kind": _one_asked(year, kind).kind,
+        "kind": _get_duty_or_404(year, kind).kind,
     }
     with db.transaction() as session:
-        services.mark_duty(session, **duty, done_on=clock.today(), reference=domain.NOT_OURS)
+        services.mark_duty(session, **duty_kwargs, done_on=clock.today(), reference=domain.NOT_OURS)
     return flash_and_redirect("Det är registrerat.", "planning.year", year=year)
 
 
@@ -263,42 +267,42 @@ def not_ours(year: int, kind: str) -> ViewResponse:
 @requires(domain.MAKE_PLAN)
 def undo_duty(year: int, kind: str) -> ViewResponse:
     """Undo marking a yearly duty as done."""
-    asked = _one_asked(year, kind)
+    year_duty = _get_duty_or_404(year, kind)
     with db.transaction() as session:
-        services.unmark_duty(session, actor=require_actor(), year=year, kind=asked.kind)
+        services.unmark_duty(session, actor=require_actor(), year=year, kind=year_duty.kind)
     return flash_and_redirect("Registreringen är ångrad.", "planning.year", year=year)
 
 
-def duty_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+def list_duty_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """List the office's tasks for yearly duties that are due or late (F18, F20)."""
     if not is_office(actor, None):
         return []
     years = [today.year]
-    if date.min < queries.began(session) < date(today.year, 1, 1):
+    if date.min < queries.get_start_date(session) < date(today.year, 1, 1):
         years.insert(0, today.year - 1)
     return [
         Task(
-            one.heading,
-            url_for("planning.duty", year=one.due_on.year, kind=one.kind),
-            one.due_on,
+            year_duty.heading,
+            url_for("planning.duty", year=year_duty.due_on.year, kind=year_duty.kind),
+            year_duty.due_on,
         )
-        for one in domain.outstanding(queries.asked(session, *years), today)
+        for year_duty in domain.list_outstanding_duties(queries.list_duties(session, *years), today)
     ]
 
 
-def plan_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+def list_plan_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """List a task for the office to adopt the plan when one of its days is near."""
-    day = queries.first_waiting(session, today) if is_office(actor, None) else None
-    if day is None or day - today > _WAITS:
+    day = queries.find_next_unadopted_day(session, today) if is_office(actor, None) else None
+    if day is None or day - today > _ADOPTION_REMINDER_PERIOD:
         return []
     text = f"Fastställ sammanträdesplanen för {day.year}, så att dagarna blir sammanträden"
     return [
-        Task(text, url_for("planning.year", year=day.year), max(day - _BEFORE_THE_SUMMONS, today))
+        Task(text, url_for("planning.year", year=day.year), max(day - _ADOPTION_LEAD_TIME, today))
     ]
 
 
-_WAITS, _BEFORE_THE_SUMMONS = timedelta(days=60), timedelta(days=21)
-_PAST = timedelta(days=92)
+_ADOPTION_REMINDER_PERIOD, _ADOPTION_LEAD_TIME = timedelta(days=60), timedelta(days=21)
+_FEED_HISTORY = timedelta(days=92)
 _NO_USER = 0
 
 
@@ -309,8 +313,8 @@ def calendar() -> ViewResponse:
     token = ""
     if request.method == "POST":
         with db.transaction() as session:
-            token = services.make_feed(session, actor=require_actor())
-    feed = queries.feed_of(db.session(), require_actor().person_id)
+            token = services.create_feed_token(session, actor=require_actor())
+    feed = queries.find_feed(db.session(), require_actor().person_id)
     return render_template(
         "meetings/calendar/calendar.html",
         address=url_for("planning.own_feed", token=token, _external=True) if token else "",
@@ -332,8 +336,8 @@ def stop_calendar() -> ViewResponse:
 @requires(PUBLIC)
 def public_feed() -> Response:
     """Serve the public iCalendar feed of the board's summoned meetings (rule O5)."""
-    found = queries.public_meetings(db.session(), clock.today() - _PAST)
-    return _calendar(found, None, private=False)
+    meetings = queries.list_public_meetings(db.session(), clock.today() - _FEED_HISTORY)
+    return _make_calendar_response(meetings, None, private=False)
 
 
 @pages.get("/kalender/egen/<token>.ics")
@@ -341,21 +345,23 @@ def public_feed() -> Response:
 def own_feed(token: str) -> Response:
     """Serve a personal iCalendar feed of the meetings that its owner may see today."""
     session = db.session()
-    owner = _owner(session, token)
-    found = queries.feed_meetings(session, owner, clock.today() - _PAST)
+    owner = _load_feed_owner(session, token)
+    meetings = queries.list_feed_meetings(session, owner, clock.today() - _FEED_HISTORY)
     charter = organisation.get_charter(session) if is_office(owner, None) else None
-    return _calendar(found, charter, private=True)
+    return _make_calendar_response(meetings, charter, private=True)
 
 
-def _owner(session: Session, token: str) -> Actor:
+def _load_feed_owner(session: Session, token: str) -> Actor:
     """Return the feed's owner as an Actor with today's seats, which decide its contents."""
-    person = accounts.get_person_entity(session, queries.feed_owner(session, token))
+    person = accounts.get_person_entity(session, queries.get_feed_owner_id(session, token))
     return organisation.load_seats(session, Actor(_NO_USER, person.id, person.name), clock.today())
 
 
-def _calendar(found: Iterable[Meeting], charter: Charter | None, *, private: bool) -> Response:
+def _make_calendar_response(
+    meetings: Iterable[Meeting], charter: Charter | None, *, private: bool
+) -> Response:
     name = organisation.get_association(db.session()).name
-    content = notifications.build_feed(found, name=name, charter=charter, private=private)
+    content = notifications.build_feed(meetings, name=name, charter=charter, private=private)
     response = Response(content, content_type="text/calendar; charset=utf-8")
     response.headers["X-Robots-Tag"] = "noindex"
     return response

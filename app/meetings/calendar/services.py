@@ -20,10 +20,10 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import Hours
 from app.meetings.calendar import documents, queries
-from app.meetings.calendar.domain import DutyKind, PlanState, duties, proposed_days
+from app.meetings.calendar.domain import DutyKind, PlanState, build_duties, propose_meeting_days
 from app.meetings.calendar.models import CalendarFeed, DutyDone, MeetingPlan, PlannedMeeting
 
-_note = audit_log.Recorder("planning")
+_record_audit = audit_log.Recorder("planning")
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,7 +37,7 @@ class DayFacts:
     ends_on: date | None = None  # when that is another day
 
 
-def propose(session: Session, *, actor: Actor | None, body_id: int, year: int) -> MeetingPlan:
+def propose_plan(session: Session, *, actor: Actor | None, body_id: int, year: int) -> MeetingPlan:
     """Create a proposed plan for a year from the meetings of the latest earlier year.
 
     Meetings already planned in the year are included as they are, and replace the days that would
@@ -46,7 +46,7 @@ def propose(session: Session, *, actor: Actor | None, body_id: int, year: int) -
     Raises:
         DomainError: ``plan.exists``.
     """
-    if queries.plan(session, body_id=body_id, year=year) is not None:
+    if queries.find_plan(session, body_id=body_id, year=year) is not None:
         raise DomainError("plan.exists", year=year)
     plan = MeetingPlan(body_id=body_id, year=year, state=PlanState.PROPOSED)
     session.add(plan)
@@ -55,24 +55,30 @@ def propose(session: Session, *, actor: Actor | None, body_id: int, year: int) -
     except IntegrityError as error:  # two people at the same moment
         raise DomainError("plan.exists", year=year) from error
     _propose_days(session, plan)
-    _note(session, actor, plan, "proposed", f"gjorde ett förslag till sammanträdesplan för {year}")
+    _record_audit(
+        session, actor, plan, "proposed", f"gjorde ett förslag till sammanträdesplan för {year}"
+    )
     return plan
 
 
 def _propose_days(session: Session, plan: MeetingPlan) -> None:
-    present = queries.meetings_in(session, body_id=plan.body_id, year=plan.year)
-    plan.days += [queries.as_planned(one) for one in present]
-    year = queries.last_before(session, body_id=plan.body_id, year=plan.year)
-    if year is None:
+    existing_meetings = queries.list_meetings_in_year(session, body_id=plan.body_id, year=plan.year)
+    plan.days += [queries.wrap_as_planned_day(meeting) for meeting in existing_meetings]
+    earlier_year = queries.find_previous_meeting_year(session, body_id=plan.body_id, year=plan.year)
+    if earlier_year is None:
         return
-    earlier = queries.meetings_in(session, body_id=plan.body_id, year=year)
+    earlier_meetings = queries.list_meetings_in_year(
+        session, body_id=plan.body_id, year=earlier_year
+    )
     planned = [day.held_on for day in plan.days]
-    days = proposed_days([one.held_on for one in earlier], plan.year, planned)
-    for day, before in days.items():
-        for one in earlier:
-            if one.held_on == before and day >= clock.today():  # nobody meets in the past
-                ends_on = one.ends_on + (day - before) if one.ends_on else None
-                facts = DayFacts(day, one.starts_at, one.ends_at, one.place, ends_on)
+    days = propose_meeting_days(
+        [meeting.held_on for meeting in earlier_meetings], plan.year, planned
+    )
+    for day, earlier_day in days.items():
+        for meeting in earlier_meetings:
+            if meeting.held_on == earlier_day and day >= clock.today():  # nobody meets in the past
+                ends_on = meeting.ends_on + (day - earlier_day) if meeting.ends_on else None
+                facts = DayFacts(day, meeting.starts_at, meeting.ends_at, meeting.place, ends_on)
                 plan.days.append(PlannedMeeting(**asdict(facts)))
 
 
@@ -84,30 +90,32 @@ def add_day(
     Raises:
         DomainError: on ``held_on``, ``ends_at``, ``ends_on`` or ``place``.
     """
-    facts = _checked(plan, facts)
-    made = PlannedMeeting(**asdict(facts))
-    plan.days.append(made)
+    facts = _validate_day(plan, facts)
+    planned_day = PlannedMeeting(**asdict(facts))
+    plan.days.append(planned_day)
     session.flush()
     if plan.state is PlanState.ADOPTED:
-        _make_meeting(session, actor, plan, made)
+        _create_meeting_for_day(session, actor, plan, planned_day)
     text = f"lade till sammanträdet {facts.held_on.isoformat()} i planen"
-    _note(session, actor, plan, "day_added", text)
-    return made
+    _record_audit(session, actor, plan, "day_added", text)
+    return planned_day
 
 
-def bring_day(session: Session, *, actor: Actor | None, body_id: int, facts: DayFacts) -> None:
+def import_day(session: Session, *, actor: Actor | None, body_id: int, facts: DayFacts) -> None:
     """Add an imported day to its year's plan, creating the plan if needed; no meeting yet.
 
     Raises:
         DomainError: as :func:`add_day`.
     """
     year = facts.held_on.year
-    plan = queries.plan(session, body_id=body_id, year=year) or MeetingPlan(
+    plan = queries.find_plan(session, body_id=body_id, year=year) or MeetingPlan(
         body_id=body_id, year=year, state=PlanState.PROPOSED
     )
-    plan.days.append(PlannedMeeting(**asdict(_checked(plan, facts))))
+    plan.days.append(PlannedMeeting(**asdict(_validate_day(plan, facts))))
     session.add(plan)
-    _note(session, actor, plan, "day_added", f"importerade sammanträdet {facts.held_on} i planen")
+    _record_audit(
+        session, actor, plan, "day_added", f"importerade sammanträdet {facts.held_on} i planen"
+    )
 
 
 def edit_day(
@@ -119,13 +127,13 @@ def edit_day(
         DomainError: ``plan.already_meeting``; on ``held_on``, ``ends_at``, ``ends_on`` or
             ``place``.
     """
-    row = _changeable(plan, day_id)
-    facts = _checked(plan, facts, own_id=row.id)
-    before = row.held_on
+    planned_day = _get_editable_day(plan, day_id)
+    facts = _validate_day(plan, facts, own_id=planned_day.id)
+    old_day = planned_day.held_on
     for name, value in asdict(facts).items():
-        setattr(row, name, value)
-    text = f"ändrade sammanträdet {before.isoformat()} i planen"
-    _note(session, actor, plan, "day_edited", text, before=before.isoformat())
+        setattr(planned_day, name, value)
+    text = f"ändrade sammanträdet {old_day.isoformat()} i planen"
+    _record_audit(session, actor, plan, "day_edited", text, before=old_day.isoformat())
 
 
 def remove_day(session: Session, *, actor: Actor | None, plan: MeetingPlan, day_id: int) -> None:
@@ -134,20 +142,20 @@ def remove_day(session: Session, *, actor: Actor | None, plan: MeetingPlan, day_
     Raises:
         DomainError: ``plan.already_meeting``.
     """
-    row = _changeable(plan, day_id)
+    row = _get_editable_day(plan, day_id)
     plan.days.remove(row)
     text = f"tog bort sammanträdet {row.held_on.isoformat()} ur planen"
-    _note(session, actor, plan, "day_removed", text)
+    _record_audit(session, actor, plan, "day_removed", text)
 
 
-def _changeable(plan: MeetingPlan, day_id: int) -> PlannedMeeting:
-    row = queries.planned(plan, day_id)
-    if row.meeting_id is not None:
+def _get_editable_day(plan: MeetingPlan, day_id: int) -> PlannedMeeting:
+    planned_day = queries.get_planned_day(plan, day_id)
+    if planned_day.meeting_id is not None:
         raise DomainError("plan.already_meeting")
-    return row
+    return planned_day
 
 
-def _checked(plan: MeetingPlan, facts: DayFacts, own_id: int | None = None) -> DayFacts:
+def _validate_day(plan: MeetingPlan, facts: DayFacts, own_id: int | None = None) -> DayFacts:
     """Validate a planned day against its plan, and return it cleaned, with its end date."""
     if facts.held_on.year != plan.year:
         raise DomainError("plan.wrong_year", field="held_on", year=plan.year)
@@ -159,7 +167,7 @@ def _checked(plan: MeetingPlan, facts: DayFacts, own_id: int | None = None) -> D
     return replace(facts, place=facts.place.strip(), ends_on=hours.ends_on)
 
 
-def adopt(session: Session, *, actor: Actor | None, plan: MeetingPlan) -> int:
+def adopt_plan(session: Session, *, actor: Actor | None, plan: MeetingPlan) -> int:
     """Adopt the plan, create a meeting for each day, and return how many were created.
 
     A day on which the body already has a meeting is linked to that one. Safe to run again.
@@ -169,25 +177,31 @@ def adopt(session: Session, *, actor: Actor | None, plan: MeetingPlan) -> int:
     """
     if not plan.days:
         raise DomainError("plan.empty")
-    made = sum(_make_meeting(session, actor, plan, day) for day in plan.days)
+    created_count = sum(_create_meeting_for_day(session, actor, plan, day) for day in plan.days)
     if plan.state is not PlanState.ADOPTED:
         plan.state, plan.adopted_at = PlanState.ADOPTED, clock.now()
-        _note(session, actor, plan, "adopted", f"fastställde sammanträdesplanen för {plan.year}")
-    return made
+        _record_audit(
+            session, actor, plan, "adopted", f"fastställde sammanträdesplanen för {plan.year}"
+        )
+    return created_count
 
 
-def _make_meeting(
+def _create_meeting_for_day(
     session: Session, actor: Actor | None, plan: MeetingPlan, day: PlannedMeeting
 ) -> bool:
     """Link a planned day to an existing or new meeting; return whether one was created."""
     if day.meeting_id is not None:
         return False
-    for other in agenda_queries.meetings_that_day(session, body_id=plan.body_id, day=day.held_on):
+    for other in agenda_queries.list_meetings_on_day(
+        session, body_id=plan.body_id, day=day.held_on
+    ):
         if other.hours.overlaps(day.hours):
             day.meeting_id = other.id
             return False
-    where = {"place": day.place, **asdict(day.hours)}
-    meeting = agenda_services.create_meeting(session, actor=actor, body_id=plan.body_id, **where)
+    time_and_place = {"place": day.place, **asdict(day.hours)}
+    meeting = agenda_services.create_meeting(
+        session, actor=actor, body_id=plan.body_id, **time_and_place
+    )
     day.meeting = meeting
     session.flush()
     return True
@@ -211,66 +225,75 @@ def mark_duty(
         raise DomainError("duty.future", field="done_on")
     if not reference.strip():
         raise DomainError("duty.no_reference", field="reference")
-    row = queries.duty_row(session, year, kind)
+    row = queries.find_duty_done(session, year, kind)
     if row is None:
         row = DutyDone(year=year, kind=kind)
         session.add(row)
     row.done_on, row.reference = done_on, reference.strip()
-    what = next(one.heading for one in duties(year, {}) if one.kind is kind).lower()
-    _note(
-        session, actor, row, "duty_done", f"registrerade att det är gjort: {what} ({row.reference})"
+    heading = next(duty.heading for duty in build_duties(year, {}) if duty.kind is kind).lower()
+    _record_audit(
+        session,
+        actor,
+        row,
+        "duty_done",
+        f"registrerade att det är gjort: {heading} ({row.reference})",
     )
 
 
 def unmark_duty(session: Session, *, actor: Actor | None, year: int, kind: DutyKind) -> None:
     """Undo marking a yearly duty as done; does nothing if it is not marked."""
-    row = queries.duty_row(session, year, kind)
+    row = queries.find_duty_done(session, year, kind)
     if row is None:
         return
-    _note(session, actor, row, "duty_undone", "ångrade registreringen av att något är gjort")
+    _record_audit(
+        session, actor, row, "duty_undone", "ångrade registreringen av att något är gjort"
+    )
     session.delete(row)
     session.flush()
 
 
 def render_plan(session: Session, *, plan: MeetingPlan) -> Rendered:
     """Render the current plan as a Word document."""
-    head = organisation.get_association(session)
-    context = documents.plan_context(
+    association = organisation.get_association(session)
+    context = documents.build_plan_context(
         plan,
-        queries.days(session, plan, body_id=plan.body_id, year=plan.year),
+        queries.list_year_days(session, plan, body_id=plan.body_id, year=plan.year),
         organisation.get_charter(session),
-        head,
-        queries.asked(session, plan.year),
+        association,
+        queries.list_duties(session, plan.year),
         today=clock.today(),
     )
     return render_document(
-        session, SAMMANTRADESPLAN, context, documents.plan_properties(plan, head, clock.now())
+        session,
+        SAMMANTRADESPLAN,
+        context,
+        documents.build_plan_properties(plan, association, clock.now()),
     )
 
 
-_BYTES = 24
+_FEED_TOKEN_BYTES = 24
 
 
-def make_feed(session: Session, *, actor: Actor) -> str:
+def create_feed_token(session: Session, *, actor: Actor) -> str:
     """Create and return a new token for the user's calendar feed, revoking the old one.
 
     Only its hash is stored, so the token can be shown only once.
     """
-    token = secrets.token_urlsafe(_BYTES)
-    feed = queries.feed_of(session, actor.person_id)
+    token = secrets.token_urlsafe(_FEED_TOKEN_BYTES)
+    feed = queries.find_feed(session, actor.person_id)
     if feed is None:
         feed = CalendarFeed(person_id=actor.person_id)
         session.add(feed)
     feed.token_hash, feed.made_at = hash_token(token), clock.now()
-    _note(session, actor, feed, "feed_made", "gjorde en ny kalenderadress")
+    _record_audit(session, actor, feed, "feed_made", "gjorde en ny kalenderadress")
     return token
 
 
 def remove_feed(session: Session, *, actor: Actor) -> None:
     """Revoke the user's calendar feed, if there is one."""
-    feed = queries.feed_of(session, actor.person_id)
+    feed = queries.find_feed(session, actor.person_id)
     if feed is None:
         return
-    _note(session, actor, feed, "feed_removed", "tog bort sin kalenderadress")
+    _record_audit(session, actor, feed, "feed_removed", "tog bort sin kalenderadress")
     session.delete(feed)
     session.flush()

@@ -10,8 +10,8 @@ from app.meetings.calendar import domain, routes
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    hooks.tasks.subscribe(routes.plan_tasks)
-    hooks.tasks.subscribe(routes.duty_tasks)
+    hooks.tasks.subscribe(routes.list_plan_tasks)
+    hooks.tasks.subscribe(routes.list_duty_tasks)
     menu.add_item(
         app,
         "Verksamhetsår",

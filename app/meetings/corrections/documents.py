@@ -12,19 +12,19 @@ from app.meetings.corrections.domain import (
     APPROVED,
     LAW,
     UNCHANGED,
-    WantedCorrection,
-    sentence,
-    title,
+    CorrectionRequest,
+    describe_correction,
+    format_correction_title,
 )
 
 if TYPE_CHECKING:
     from app.meetings.minutes.models import MinutesVersion
 
 
-def correction_context(
+def build_correction_context(
     version: MinutesVersion,
     row: Mapping[str, Any],
-    wanted: WantedCorrection,
+    correction: CorrectionRequest,
     *,
     number: int,
     made_on: date,
@@ -35,24 +35,24 @@ def correction_context(
 
     ``row`` is the § in the frozen data of the attested version.
     """
-    frozen, held_on, label = version.data, version.meeting.held_on, row["nummer"]
+    minutes_context, held_on, label = version.data, version.meeting.held_on, row["nummer"]
     made_by = f"{name}, {role}"
     return {
-        "forbund": frozen["forbund"],
+        "forbund": minutes_context["forbund"],
         "dokumenttyp": "Rättelse",
-        "organ": frozen["organ"],
+        "organ": minutes_context["organ"],
         "datum": made_on.isoformat(),
-        "dnr": frozen["dnr"],
+        "dnr": minutes_context["dnr"],
         "rubrik": f"Rättelse av {label} den {held_on.isoformat()}",
-        "nummer": title(number),
+        "nummer": format_correction_title(number),
         "paragraf": label,
         "paragraf_rubrik": row["rubrik"],
-        "arende": row["dnr"] or frozen["dnr"],
-        "sammantradesdatum": frozen["sammantradesdatum"],
-        "mening": sentence(label, held_on, wanted, made_by=made_by, made_on=made_on),
-        "star": wanted.was,
-        "ska_vara": wanted.should_be,
-        "skal": wanted.reason,
+        "arende": row["dnr"] or minutes_context["dnr"],
+        "sammantradesdatum": minutes_context["sammantradesdatum"],
+        "mening": describe_correction(label, held_on, correction, made_by=made_by, made_on=made_on),
+        "star": correction.was,
+        "ska_vara": correction.should_be,
+        "skal": correction.reason,
         "lagrum": LAW,
         "oforandrat": UNCHANGED,
         "fingeravtryck": version.sha256,
@@ -60,7 +60,7 @@ def correction_context(
     }
 
 
-def correction_properties(context: Mapping[str, Any], made_on: date) -> Properties:
+def build_correction_properties(context: Mapping[str, Any], made_on: date) -> Properties:
     """Build the Word document properties (title, author, ...) of a correction.
 
     They have the date but not the time, so the bytes are the same when shown and when signed.

@@ -15,7 +15,7 @@ UNCHANGED = (
     "Det justerade protokollet är inte ändrat. Rättelsen hör till paragrafen och ska läsas "
     "tillsammans med den."
 )
-LONGEST = 500
+MAX_TEXT_LENGTH = 500
 
 
 SENTENCES = {
@@ -48,7 +48,7 @@ SENTENCES = {
 
 
 @dataclass(frozen=True, slots=True)
-class WantedCorrection:
+class CorrectionRequest:
     """A requested correction: what is wrong, what it should be, and why."""
 
     was: str
@@ -60,10 +60,10 @@ class WantedCorrection:
     @classmethod
     def of(cls, was: str, should_be: str, reason: str) -> Self:
         """Build a request with its white space normalized for comparison."""
-        return cls(_plain(was), _plain(should_be), _plain(reason))
+        return cls(_normalize_space(was), _normalize_space(should_be), _normalize_space(reason))
 
 
-def check(wanted: WantedCorrection, row: Mapping[str, Any]) -> None:
+def validate_text_correction(correction: CorrectionRequest, row: Mapping[str, Any]) -> None:
     """Refuse a request that does not correct a clerical error in this § (rule UNL, FL 36 §).
 
     ``row`` is the § in the frozen data of the attested version.
@@ -73,87 +73,89 @@ def check(wanted: WantedCorrection, row: Mapping[str, Any]) -> None:
             ``was``; ``correction.no_should_be``, ``correction.same`` or ``correction.too_long`` on
             ``should_be``; ``correction.no_reason`` on ``reason``.
     """
-    if not wanted.was:
+    if not correction.was:
         raise DomainError("correction.no_was", field="was")
-    if not wanted.should_be:
+    if not correction.should_be:
         raise DomainError("correction.no_should_be", field="should_be")
     for field in ("was", "should_be"):
-        if len(getattr(wanted, field)) > LONGEST:
-            raise DomainError("correction.too_long", field=field, most=LONGEST)
-    if not any(wanted.was in text for text in texts_of(row)):
+        if len(getattr(correction, field)) > MAX_TEXT_LENGTH:
+            raise DomainError("correction.too_long", field=field, most=MAX_TEXT_LENGTH)
+    if not any(correction.was in text for text in list_paragraph_texts(row)):
         raise DomainError("correction.not_said", field="was", label=row["nummer"])
-    if wanted.was == wanted.should_be:
+    if correction.was == correction.should_be:
         raise DomainError("correction.same", field="should_be")
-    if not wanted.reason:
+    if not correction.reason:
         raise DomainError("correction.no_reason", field="reason")
 
 
-def check_beside_ruling(
-    wanted: WantedCorrection, row: Mapping[str, Any], ruling: MatterRuling, matter: RuledMatter
+def require_ruling_unaffected(
+    correction: CorrectionRequest, row: Mapping[str, Any], ruling: MatterRuling, matter: RuledMatter
 ) -> None:
     """Refuse a text correction that would make the § contradict the ruling in effect.
 
     Raises:
         DomainError: ``correction.in_ruling``, ``correction.beside_ruling``.
     """
-    passages = [_plain(clause) for clause in ruling.clauses]
-    for name in map(_plain, matter.names):
-        if wanted.was in name:
+    passages = [_normalize_space(clause) for clause in ruling.clauses]
+    for name in map(_normalize_space, matter.names):
+        if correction.was in name:
             passages = [part for passage in passages for part in passage.split(name)]
-    if any(wanted.was in passage for passage in passages):
+    if any(correction.was in passage for passage in passages):
         raise DomainError("correction.in_ruling", field="was", matter=matter.title)
-    if not wanted.leaves_ruling and any(wanted.was in _plain(text) for text in row["beslut"]):
+    if not correction.leaves_ruling and any(
+        correction.was in _normalize_space(text) for text in row["beslut"]
+    ):
         raise DomainError("correction.beside_ruling", field="leaves_ruling", matter=matter.title)
 
 
-def word_ruling(
-    wanted: WantedCorrection, before: MatterRuling, after: MatterRuling
-) -> WantedCorrection:
+def build_ruling_correction(
+    correction: CorrectionRequest, before: MatterRuling, after: MatterRuling
+) -> CorrectionRequest:
     """Return the correction of a ruling, with the old and new att-satser as its texts.
 
     Raises:
         DomainError: ``correction.text_and_ruling``, ``correction.same``, ``correction.no_reason``.
     """
-    if wanted.was or wanted.should_be:
+    if correction.was or correction.should_be:
         raise DomainError("correction.text_and_ruling", field="was")
     if before.clauses == after.clauses:
         raise DomainError("correction.same", field="ruling_verdict")
-    if not wanted.reason:
+    if not correction.reason:
         raise DomainError("correction.no_reason", field="reason")
     was, should_be = ("; ".join(f"att {text}" for text in r.clauses) for r in (before, after))
-    return replace(wanted, was=was, should_be=should_be)
+    return replace(correction, was=was, should_be=should_be)
 
 
-def texts_of(row: Mapping[str, Any]) -> list[str]:
+def list_paragraph_texts(row: Mapping[str, Any]) -> list[str]:
     """Return every text of a § in the frozen data, with white space as one space."""
-    return [_plain(text) for text in _texts(row)]
+    return [_normalize_space(text) for text in _iter_strings(row)]
 
 
-def _texts(value: object) -> Iterator[str]:
-    if isinstance(value, str):
-        yield value
-    elif isinstance(value, Mapping):
-        for inner in value.values():
-            yield from _texts(inner)
-    elif isinstance(value, list | tuple):
-        for inner in value:
-            yield from _texts(inner)
+def _iter_strings(node: object) -> Iterator[str]:
+    if isinstance(node, str):
+        yield node
+    elif isinstance(node, Mapping):
+        for child in node.values():
+            yield from _iter_strings(child)
+    elif isinstance(node, list | tuple):
+        for child in node:
+            yield from _iter_strings(child)
 
 
-def _plain(text: str) -> str:
+def _normalize_space(text: str) -> str:
     return " ".join(text.split())
 
 
-def title(number: int) -> str:
+def format_correction_title(number: int) -> str:
     """Return "Rättelse 1"."""
     return f"Rättelse {number}"
 
 
-def sentence(
-    label: str, held_on: date, wanted: WantedCorrection, *, made_by: str, made_on: date
+def describe_correction(
+    label: str, held_on: date, correction: CorrectionRequest, *, made_by: str, made_on: date
 ) -> str:
     """Return the rättelse in one sentence and by whom and when it was made."""
     return (
-        f"Rättelse av {label} den {format_day(held_on)}: ”{wanted.was}” ska rätteligen vara "
-        f"”{wanted.should_be}”. Rättelsen är gjord av {made_by}, den {format_day(made_on)}."
+        f"Rättelse av {label} den {format_day(held_on)}: ”{correction.was}” ska rätteligen vara "
+        f"”{correction.should_be}”. Rättelsen är gjord av {made_by}, den {format_day(made_on)}."
     )

@@ -5,7 +5,7 @@ from dataclasses import replace
 from wtforms import BooleanField, HiddenField
 
 from app.kernel.http.forms import Form, LongTextField, ReauthForm, TextField
-from app.meetings.corrections.domain import LONGEST, WantedCorrection
+from app.meetings.corrections.domain import MAX_TEXT_LENGTH, CorrectionRequest
 from app.meetings.minutes.forms.rulings import RulingFields
 
 
@@ -16,10 +16,10 @@ class CorrectionForm(Form):
 
     was = LongTextField(
         "Vad är fel i paragrafen?",
-        limit=LONGEST,
+        limit=MAX_TEXT_LENGTH,
         description="Skriv av det ordagrant ur paragrafen, bara det som är fel.",
     )
-    should_be = LongTextField("Vad ska det stå?", limit=LONGEST)
+    should_be = LongTextField("Vad ska det stå?", limit=MAX_TEXT_LENGTH)
     leaves_ruling = BooleanField("Rättelsen av texten ändrar inte belopp, villkor eller utgång")
     reason = TextField(
         "Varför är det ett uppenbart fel?",
@@ -40,17 +40,17 @@ class SignCorrectionForm(ReauthForm):
     sha256 = HiddenField()
 
 
-def wanted(form: CorrectionForm | SignCorrectionForm) -> WantedCorrection:
+def read_correction_request(form: CorrectionForm | SignCorrectionForm) -> CorrectionRequest:
     """Build the correction request from a submitted form.
 
     Raises:
         DomainError: on the field of a corrected ruling that is wrong.
     """
-    texts = WantedCorrection.of(
+    correction = CorrectionRequest.of(
         form.was.data or "", form.should_be.data or "", form.reason.data or ""
     )
     ruling = form.ruling.read(form) if form.ruling and form.ruling.is_answered else None
     if form.ruling and ruling and not ruling.has_same_effect(form.ruling.shown):
         form.ruling.check(form, ruling)
-        return replace(texts, ruling=ruling)
-    return replace(texts, leaves_ruling=bool(form.leaves_ruling.data))
+        return replace(correction, ruling=ruling)
+    return replace(correction, leaves_ruling=bool(form.leaves_ruling.data))

@@ -35,11 +35,11 @@ class CorrectionRow(NamedTuple):
     body_id: int
 
 
-def _rows(condition: ColumnElement[bool]) -> Select[*tuple[object, ...]]:
-    own = CorrectionRow._fields[:-4]
+def _select_correction_rows(condition: ColumnElement[bool]) -> Select[*tuple[object, ...]]:
+    correction_fields = CorrectionRow._fields[:-4]
     return (
         select(
-            *(getattr(Correction, name) for name in own),
+            *(getattr(Correction, name) for name in correction_fields),
             func.coalesce(Paragraph.number, 0).label("paragraph_number"),
             Meeting.day.label("held_on"),
             Paragraph.heading,
@@ -52,30 +52,38 @@ def _rows(condition: ColumnElement[bool]) -> Select[*tuple[object, ...]]:
     )
 
 
-def of_paragraphs(session: Session, paragraph_ids: Iterable[int]) -> dict[int, list[CorrectionRow]]:
+def map_corrections_by_paragraph(
+    session: Session, paragraph_ids: Iterable[int]
+) -> dict[int, list[CorrectionRow]]:
     """Return the rättelser of each of these §§ that has any, in one statement."""
-    wanted = sorted(set(paragraph_ids))
-    found: dict[int, list[CorrectionRow]] = {}
-    if not wanted:
-        return found
-    for row in db.fetch_all(session, CorrectionRow, _rows(Correction.paragraph_id.in_(wanted))):
-        found.setdefault(row.paragraph_id, []).append(row)
-    return found
+    unique_ids = sorted(set(paragraph_ids))
+    rows_by_paragraph: dict[int, list[CorrectionRow]] = {}
+    if not unique_ids:
+        return rows_by_paragraph
+    for row in db.fetch_all(
+        session, CorrectionRow, _select_correction_rows(Correction.paragraph_id.in_(unique_ids))
+    ):
+        rows_by_paragraph.setdefault(row.paragraph_id, []).append(row)
+    return rows_by_paragraph
 
 
-def of_meeting(session: Session, meeting_id: int) -> list[CorrectionRow]:
+def list_meeting_corrections(session: Session, meeting_id: int) -> list[CorrectionRow]:
     """Return the rättelser of a meeting's minutes."""
-    return db.fetch_all(session, CorrectionRow, _rows(Correction.meeting_id == meeting_id))
+    return db.fetch_all(
+        session, CorrectionRow, _select_correction_rows(Correction.meeting_id == meeting_id)
+    )
 
 
-def of_case(session: Session, case_id: int) -> list[CorrectionRow]:
+def list_case_corrections(session: Session, case_id: int) -> list[CorrectionRow]:
     """Return the rättelser of the §§ about a case."""
-    return db.fetch_all(session, CorrectionRow, _rows(Paragraph.case_id == case_id))
+    return db.fetch_all(
+        session, CorrectionRow, _select_correction_rows(Paragraph.case_id == case_id)
+    )
 
 
-def correction(session: Session, *, meeting_id: int, number: int) -> Correction:
+def get_correction(session: Session, *, meeting_id: int, number: int) -> Correction:
     """Return a meeting's rättelse by its number; raises NotFound."""
-    found = session.scalar(
+    correction = session.scalar(
         select(Correction)
         .where(Correction.meeting_id == meeting_id, Correction.number == number)
         .options(
@@ -83,16 +91,16 @@ def correction(session: Session, *, meeting_id: int, number: int) -> Correction:
             joinedload(Correction.file_version).joinedload(FileVersion.document),
         )
     )
-    return db.or_404(found)
+    return db.or_404(correction)
 
 
-def last_number(session: Session, meeting_id: int) -> int:
+def get_last_correction_number(session: Session, meeting_id: int) -> int:
     """Return the number of the meeting's latest rättelse, 0 without any."""
-    newest = select(func.max(Correction.number)).where(Correction.meeting_id == meeting_id)
-    return session.scalar(newest) or 0
+    statement = select(func.max(Correction.number)).where(Correction.meeting_id == meeting_id)
+    return session.scalar(statement) or 0
 
 
-def all_corrections(session: Session) -> Sequence[Correction]:
+def list_all_corrections(session: Session) -> Sequence[Correction]:
     """Return every rättelse with its file, for the verification of their bytes."""
     return session.scalars(
         select(Correction).order_by(Correction.id).options(joinedload(Correction.file_version))

@@ -33,11 +33,15 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import Panel
 from app.meetings.agenda.policies import chairs_its_body, in_its_body
 from app.meetings.corrections import queries, services
-from app.meetings.corrections.domain import title
-from app.meetings.corrections.forms import CorrectionForm, SignCorrectionForm, wanted
+from app.meetings.corrections.domain import format_correction_title
+from app.meetings.corrections.forms import (
+    CorrectionForm,
+    SignCorrectionForm,
+    read_correction_request,
+)
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain.terms import ATTESTED, anchor, label
+from app.meetings.minutes.domain.terms import ATTESTED, format_label, label_to_anchor
 from app.meetings.minutes.forms.rulings import SETTLING, RulingFields
 from app.meetings.minutes.services.rulings import FIELD_PREFIX
 
@@ -57,55 +61,62 @@ READ_CORRECTIONS = permission(
 
 F = TypeVar("F", bound=Form)
 
-_ONE = "/rattelser/<int(max=999999):number>"
-_NEW = "/paragraf/<int(max=999999):number>/ratta"
+_CORRECTION_PATH = "/rattelser/<int(max=999999):number>"
+_NEW_CORRECTION_PATH = "/paragraf/<int(max=999999):number>/ratta"
 
 
-def _meeting(day: date) -> Meeting:
+def _get_attested_meeting_or_404(day: date) -> Meeting:
     """Return the day's meeting if at least one § is attested; else raise 404 (rule O5)."""
     session = db.session()
-    meeting = agenda_queries.meeting_on(session, day)
+    meeting = agenda_queries.get_meeting_on(session, day)
     authorize(READ_CORRECTIONS, meeting)
-    if not _numbers(session, meeting):
+    if not _list_attested_numbers(session, meeting):
         raise NotFound
     return meeting
 
 
-def _numbers(session: Session, meeting: Meeting) -> set[int]:
+def _list_attested_numbers(session: Session, meeting: Meeting) -> set[int]:
     """Return the numbers of the fully signed §§, whether in the minutes or attested alone."""
     if meeting.state in ATTESTED:
-        rows = minutes.paragraphs_of(session, meeting.id)
+        rows = minutes.list_paragraphs(session, meeting.id)
         return {row.number for row in rows if row.number is not None}
-    immediate = minutes.immediate_versions(session, meeting.id)
-    return {one.paragraph_number or 0 for one in immediate if not one.waiting}
+    immediate_versions = minutes.list_immediate_versions(session, meeting.id)
+    return {version.paragraph_number or 0 for version in immediate_versions if not version.waiting}
 
 
 @pages.get("/rattelser")
 @requires(READ_CORRECTIONS)
 def index(day: date) -> ViewResponse:
     """List a meeting's rättelser, and the §§ that can be corrected."""
-    meeting = _meeting(day)
+    meeting = _get_attested_meeting_or_404(day)
     session = db.session()
     charter = organisation.get_charter(session)
     pattern = charter.get_paragraph_pattern(meeting.body_id, day.year)
-    known = _numbers(session, meeting)
-    rows = [row for row in minutes.paragraphs_of(session, meeting.id) if row.number in known]
+    attested_numbers = _list_attested_numbers(session, meeting)
+    rows = [
+        row
+        for row in minutes.list_paragraphs(session, meeting.id)
+        if row.number in attested_numbers
+    ]
     return render_template(
         "meetings/corrections/index.html",
         meeting=meeting,
         made=[
             {
                 "href": url_for("correction.correction", day=day, number=row.number),
-                "text": f"{title(row.number)} av {services.paragraph_label(charter, row)}",
+                "text": (
+                    f"{format_correction_title(row.number)} av "
+                    f"{services.paragraph_label(charter, row)}"
+                ),
                 "note": f"”{row.was}” ska vara ”{row.should_be}”, {row.made_by}",
                 "when": ui.full_date(row.made_at),
             }
-            for row in queries.of_meeting(session, meeting.id)
+            for row in queries.list_meeting_corrections(session, meeting.id)
         ],
         paragraphs=[
             {
                 "href": url_for("correction.new", day=day, number=row.number),
-                "text": f"{label(pattern, row.number or 0, day.year)} {row.heading}",
+                "text": f"{format_label(pattern, row.number or 0, day.year)} {row.heading}",
             }
             for row in rows
         ],
@@ -113,89 +124,104 @@ def index(day: date) -> ViewResponse:
     )
 
 
-@pages.get(_NEW)
+@pages.get(_NEW_CORRECTION_PATH)
 @requires(MAKE_CORRECTIONS)
 def new(day: date, number: int) -> ViewResponse:
     """Show an attested § with the form for correcting it."""
-    meeting = _correctable(day, number)
-    return _form_page(meeting, number, _build(CorrectionForm, meeting, number, formdata=None))
+    meeting = _get_correctable_meeting(day, number)
+    return _render_form_page(
+        meeting, number, _build_form(CorrectionForm, meeting, number, formdata=None)
+    )
 
 
-@pages.post(_NEW)
+@pages.post(_NEW_CORRECTION_PATH)
 @requires(MAKE_CORRECTIONS)
 def review(day: date, number: int) -> ViewResponse:
     """Preview the rättelse for signing, or show the form's errors."""
-    meeting = _correctable(day, number)
-    form = _build(CorrectionForm, meeting, number)
+    meeting = _get_correctable_meeting(day, number)
+    form = _build_form(CorrectionForm, meeting, number)
     if form.validate_on_submit():
         with form.catch_domain_errors():
-            said = wanted(form)
-            made = services.prepare(
-                db.session(), actor=require_actor(), meeting=meeting, number=number, wanted=said
+            correction_request = read_correction_request(form)
+            prepared = services.prepare_correction(
+                db.session(),
+                actor=require_actor(),
+                meeting=meeting,
+                number=number,
+                wanted=correction_request,
             )
-            signing = SignCorrectionForm(
+            sign_form = SignCorrectionForm(
                 formdata=None,
-                was=said.was,
-                should_be=said.should_be,
-                reason=said.reason,
-                leaves_ruling="y" if said.leaves_ruling else "",
-                sha256=made.sha256,
+                was=correction_request.was,
+                should_be=correction_request.should_be,
+                reason=correction_request.reason,
+                leaves_ruling="y" if correction_request.leaves_ruling else "",
+                sha256=prepared.sha256,
             )
-            return _review_page(meeting, number, made, signing)
-    return _form_page(meeting, number, form)
+            return _render_review_page(meeting, number, prepared, sign_form)
+    return _render_form_page(meeting, number, form)
 
 
-@pages.post(f"{_NEW}/underteckna")
+@pages.post(f"{_NEW_CORRECTION_PATH}/underteckna")
 @requires(MAKE_CORRECTIONS)
 def sign(day: date, number: int) -> ViewResponse:
     """Sign the rättelse."""
-    meeting = _correctable(day, number)
-    form = _build(SignCorrectionForm, meeting, number)
-    for row in queries.of_meeting(db.session(), meeting.id):
+    meeting = _get_correctable_meeting(day, number)
+    form = _build_form(SignCorrectionForm, meeting, number)
+    for row in queries.list_meeting_corrections(db.session(), meeting.id):
         if row.sha256 == form.sha256.data:
-            sentence = f"{title(row.number)} är redan undertecknad."
-            return flash_and_redirect(sentence, "correction.correction", day=day, number=row.number)
+            message = f"{format_correction_title(row.number)} är redan undertecknad."
+            return flash_and_redirect(message, "correction.correction", day=day, number=row.number)
     if form.validate_on_submit() and (
-        kept := form.run_for_result(
-            services.correct,
+        saved_correction := form.run_for_result(
+            services.sign_correction,
             actor=require_actor(),
             meeting=meeting,
             number=number,
-            wanted=wanted(form),
+            wanted=read_correction_request(form),
             sha256=form.sha256.data or "",
             strong=form.credentials,
         )
     ):
-        sentence = f"{title(kept.number)} är undertecknad och registrerad i diariet."
-        return flash_and_redirect(sentence, "correction.correction", day=day, number=kept.number)
-    made = services.prepare(
-        db.session(), actor=require_actor(), meeting=meeting, number=number, wanted=wanted(form)
+        message = (
+            f"{format_correction_title(saved_correction.number)} är undertecknad och registrerad "
+            "i diariet."
+        )
+        return flash_and_redirect(
+            message, "correction.correction", day=day, number=saved_correction.number
+        )
+    prepared = services.prepare_correction(
+        db.session(),
+        actor=require_actor(),
+        meeting=meeting,
+        number=number,
+        wanted=read_correction_request(form),
     )
-    form.sha256.data = made.sha256
-    return _review_page(meeting, number, made, form)
+    form.sha256.data = prepared.sha256
+    return _render_review_page(meeting, number, prepared, form)
 
 
-def _build(form_class: type[F], meeting: Meeting, number: int, **how: Any) -> F:
+def _build_form(form_class: type[F], meeting: Meeting, number: int, **form_kwargs: Any) -> F:
     """Return a form, with the fields of the §'s ruling if that is in effect."""
-    paragraph = services.attested_paragraph(db.session(), meeting, number)[0]
+    paragraph = services.get_attested_paragraph(db.session(), meeting, number)[0]
     matter, in_effect = services.find_ruling(db.session(), paragraph) or (None, None)
     if matter is None or not matter.accepts_ruling:
-        return form_class(**how)
+        return form_class(**form_kwargs)
     fields = RulingFields(matter, meeting.held_on, in_effect, verdicts=SETTLING)
-    return form_class.with_fields(fields.fields, data=fields.data, **how)
+    return form_class.with_fields(fields.fields, data=fields.data, **form_kwargs)
 
 
-def _correctable(day: date, number: int) -> Meeting:
+def _get_correctable_meeting(day: date, number: int) -> Meeting:
     """Return the meeting whose § may be corrected; 404 before everybody has signed it."""
-    meeting = _meeting(day)
+    meeting = _get_attested_meeting_or_404(day)
     authorize(MAKE_CORRECTIONS, meeting)
-    if number not in _numbers(db.session(), meeting):
+    if number not in _list_attested_numbers(db.session(), meeting):
         raise NotFound
     return meeting
 
 
-def _form_page(meeting: Meeting, number: int, form: CorrectionForm) -> ViewResponse:
-    paragraph, version, row = services.attested_paragraph(db.session(), meeting, number)
+def _render_form_page(meeting: Meeting, number: int, form: CorrectionForm) -> ViewResponse:
+    paragraph, version, row = services.get_attested_paragraph(db.session(), meeting, number)
     form.was.flags.optional = form.should_be.flags.optional = (
         False  # unless the ruling is corrected
     )
@@ -209,94 +235,96 @@ def _form_page(meeting: Meeting, number: int, form: CorrectionForm) -> ViewRespo
     )
 
 
-def _review_page(
-    meeting: Meeting, number: int, made: services.Prepared, form: SignCorrectionForm
+def _render_review_page(
+    meeting: Meeting, number: int, prepared: services.PreparedCorrection, form: SignCorrectionForm
 ) -> ViewResponse:
     session = db.session()
     return form.render(
         "meetings/corrections/review.html",
         meeting=meeting,
         number=number,
-        d=made.context,
-        sha256=made.sha256,
-        follows=made.wanted.ruling is not None,
+        d=prepared.context,
+        sha256=prepared.sha256,
+        follows=prepared.wanted.ruling is not None,
         terms=[pair for pair in request.form.items() if pair[0].startswith(FIELD_PREFIX)],
         has=accounts.load_second_factors(session, require_actor().user_id),
     )
 
 
-def _made(day: date, number: int) -> Correction:
-    meeting = _meeting(day)
-    return queries.correction(db.session(), meeting_id=meeting.id, number=number)
+def _get_correction_or_404(day: date, number: int) -> Correction:
+    meeting = _get_attested_meeting_or_404(day)
+    return queries.get_correction(db.session(), meeting_id=meeting.id, number=number)
 
 
-@pages.get(_ONE)
+@pages.get(_CORRECTION_PATH)
 @requires(READ_CORRECTIONS)
 def correction(day: date, number: int) -> ViewResponse:
     """Show a rättelse as it was signed, with its § and the hash of its bytes."""
-    made = _made(day, number)
+    signed_correction = _get_correction_or_404(day, number)
     return render_template(
         "meetings/corrections/correction.html",
-        made=made,
-        meeting=made.meeting,
-        d=made.file_version.data,
-        strong=domain.describe_assurance(made.assurance),
-        sealed=sealing.find_export(db.session(), made.file_version_id, sealed=True),
-        href=_paragraph_address(made),
+        made=signed_correction,
+        meeting=signed_correction.meeting,
+        d=signed_correction.file_version.data,
+        strong=domain.describe_assurance(signed_correction.assurance),
+        sealed=sealing.find_export(db.session(), signed_correction.file_version_id, sealed=True),
+        href=_build_paragraph_url(signed_correction),
     )
 
 
-def _paragraph_address(made: Correction) -> str:
+def _build_paragraph_url(signed_correction: Correction) -> str:
     """Return the URL of the corrected §: in the minutes, or alone until they are attested."""
-    day, number = made.meeting.day, made.paragraph.number or 0
-    if made.meeting.state not in ATTESTED:
+    day, number = signed_correction.meeting.day, signed_correction.paragraph.number or 0
+    if signed_correction.meeting.state not in ATTESTED:
         return url_for("minutes.immediate", day=day, number=number)
     return url_for(
-        "minutes.read", day=day, _anchor=anchor((made.file_version.data or {})["paragraf"])
+        "minutes.read",
+        day=day,
+        _anchor=label_to_anchor((signed_correction.file_version.data or {})["paragraf"]),
     )
 
 
-@pages.get(f"{_ONE}.docx")
+@pages.get(f"{_CORRECTION_PATH}.docx")
 @requires(READ_CORRECTIONS)
 def word(day: date, number: int) -> ViewResponse:
     """Download a rättelse as a Word document, exactly as it was signed."""
-    return download_stored(_made(day, number).file_version)
+    return download_stored(_get_correction_or_404(day, number).file_version)
 
 
-@pages.get(f"{_ONE}.pdf")
+@pages.get(f"{_CORRECTION_PATH}.pdf")
 @requires(READ_CORRECTIONS)
 def sealed_pdf(day: date, number: int) -> ViewResponse:
     """Download a rättelse as a sealed PDF, once the worker has created it."""
-    made = _made(day, number)
-    export = sealing.find_export(db.session(), made.file_version_id, sealed=True)
+    signed_correction = _get_correction_or_404(day, number)
+    export = sealing.find_export(db.session(), signed_correction.file_version_id, sealed=True)
     return download_stored(db.or_404(db.or_404(export).file_version))
 
 
-def meeting_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
+def build_meeting_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
     """Return the link to the rättelser on the meeting's page, once the minutes are attested."""
     if meeting.state not in ATTESTED or not actor.may(READ_CORRECTIONS, meeting):
         return Panel()
-    made = queries.of_meeting(session, meeting.id)
-    if not made and not actor.may(MAKE_CORRECTIONS, meeting):
+    corrections = queries.list_meeting_corrections(session, meeting.id)
+    if not corrections and not actor.may(MAKE_CORRECTIONS, meeting):
         return Panel()
-    words = f"Rättelser ({len(made)})" if made else "Rätta ett skrivfel"
-    link = PanelLink(words, url_for("correction.index", day=meeting.day))
+    link_label = f"Rättelser ({len(corrections)})" if corrections else "Rätta ett skrivfel"
+    link = PanelLink(link_label, url_for("correction.index", day=meeting.day))
     return Panel(heading="Rättelser", links=(link,))
 
 
-def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Build the case page's panel with the rättelser of its §§ that the user may read."""
     rows = [
         row
-        for row in queries.of_case(session, case.id)
-        if actor.may(READ_CORRECTIONS, agenda_queries.meeting(session, row.meeting_id))
+        for row in queries.list_case_corrections(session, case.id)
+        if actor.may(READ_CORRECTIONS, agenda_queries.get_meeting(session, row.meeting_id))
     ]
     if not rows:
         return CasePanel()
     charter = organisation.get_charter(session)
     links = tuple(
         PanelLink(
-            f"{title(row.number)} av {services.paragraph_label(charter, row)}",
+            f"{format_correction_title(row.number)} av {services.paragraph_label(charter, row)}",
             url_for("correction.correction", day=row.held_on, number=row.number),
             note=f"”{row.was}” ska vara ”{row.should_be}”",
         )

@@ -26,34 +26,34 @@ from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.corrections import queries
 from app.meetings.corrections.documents import (
-    correction_context,
+    build_correction_context,
+    build_correction_properties,
     correction_filename,
-    correction_properties,
 )
 from app.meetings.corrections.domain import (
-    WantedCorrection,
-    check,
-    check_beside_ruling,
-    sentence,
-    title,
-    word_ruling,
+    CorrectionRequest,
+    build_ruling_correction,
+    describe_correction,
+    format_correction_title,
+    require_ruling_unaffected,
+    validate_text_correction,
 )
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain.presence import recused_in_part
-from app.meetings.minutes.domain.terms import ATTESTED, ParagraphNote, label
+from app.meetings.minutes.domain.presence import is_recused_in_any_part
+from app.meetings.minutes.domain.terms import ATTESTED, ParagraphNote, format_label
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
     from app.meetings.minutes.models import MinutesVersion, Paragraph
 
-_note = audit_log.Recorder("correction")
+_record_audit = audit_log.Recorder("correction")
 
 ruling_corrected: Hook[[Session, Actor, int, MatterRuling, str], None] = Hook()
 """Called with a § (its id), its new ruling and the rättelse's name when that has been signed."""
 
 
-class Prepared(NamedTuple):
+class PreparedCorrection(NamedTuple):
     """A rättelse ready to be signed: its context, its exact bytes, and its §."""
 
     number: int
@@ -62,10 +62,10 @@ class Prepared(NamedTuple):
     sha256: str
     paragraph: Paragraph
     version: MinutesVersion
-    wanted: WantedCorrection  # as it is worded
+    wanted: CorrectionRequest  # as it is worded
 
 
-def attested_paragraph(
+def get_attested_paragraph(
     session: Session, meeting: Meeting, number: int
 ) -> tuple[Paragraph, MinutesVersion, Mapping[str, Any]]:
     """Return a fully signed §, the minutes version that contains it, and its frozen data.
@@ -73,15 +73,15 @@ def attested_paragraph(
     Raises:
         DomainError: ``correction.not_attested``. NotFound: when there is no such §.
     """
-    rows = minutes.paragraphs_of(session, meeting.id)
+    rows = minutes.list_paragraphs(session, meeting.id)
     paragraph = db.or_404(next((row for row in rows if row.number == number), None))
-    version = minutes.current_version(session, meeting.id)
+    version = minutes.find_current_version(session, meeting.id)
     if version is None or meeting.state not in ATTESTED:
-        version = minutes.current_version(session, meeting.id, paragraph.id)
+        version = minutes.find_current_version(session, meeting.id, paragraph.id)
     if version is None or version.waiting:
         raise DomainError("correction.not_attested")
-    frozen = version.data["paragrafer"]
-    return paragraph, version, next(row for row in frozen if row["tal"] == number)
+    frozen_paragraphs = version.data["paragrafer"]
+    return paragraph, version, next(row for row in frozen_paragraphs if row["tal"] == number)
 
 
 def find_ruling(session: Session, paragraph: Paragraph) -> tuple[RuledMatter, MatterRuling] | None:
@@ -91,63 +91,70 @@ def find_ruling(session: Session, paragraph: Paragraph) -> tuple[RuledMatter, Ma
     return (matter, ruling) if matter and ruling else None
 
 
-def _checked(
-    session: Session, wanted: WantedCorrection, paragraph: Paragraph, row: Mapping[str, Any]
-) -> WantedCorrection:
+def _validate_correction(
+    session: Session, correction: CorrectionRequest, paragraph: Paragraph, row: Mapping[str, Any]
+) -> CorrectionRequest:
     matter, in_effect = find_ruling(session, paragraph) or (None, None)
-    if wanted.ruling is not None:
+    if correction.ruling is not None:
         if matter is None or in_effect is None or not matter.accepts_ruling:
             raise DomainError("decision.no_matter")
         if minutes.has_locked_ruling(session, [paragraph.case_id]):
             raise DomainError("decision.awaits_signatures")
-        matter.check_ruling(wanted.ruling)
-        return word_ruling(wanted, in_effect, wanted.ruling)
-    check(wanted, row)
+        matter.check_ruling(correction.ruling)
+        return build_ruling_correction(correction, in_effect, correction.ruling)
+    validate_text_correction(correction, row)
     if matter and in_effect:
-        check_beside_ruling(wanted, row, in_effect, matter)
-    return wanted
+        require_ruling_unaffected(correction, row, in_effect, matter)
+    return correction
 
 
-def prepare(
-    session: Session, *, actor: Actor, meeting: Meeting, number: int, wanted: WantedCorrection
-) -> Prepared:
+def prepare_correction(
+    session: Session, *, actor: Actor, meeting: Meeting, number: int, wanted: CorrectionRequest
+) -> PreparedCorrection:
     """Validate and render a rättelse as it would be signed now; nothing is stored.
 
     Raises:
         DomainError: what :func:`attested_paragraph` and :func:`domain.check` raise;
             ``correction.recused``.
     """
-    paragraph, version, row = attested_paragraph(session, meeting, number)
-    facts = minutes.minutes_whole(session, meeting.id)
-    own = (one for one in facts.attendees if one.person_id == actor.person_id)
-    if any(recused_in_part(one, facts.by_id(paragraph.id).place) for one in own):
+    paragraph, version, row = get_attested_paragraph(session, meeting, number)
+    facts = minutes.load_minutes(session, meeting.id)
+    own_attendance = (
+        attendee for attendee in facts.attendees if attendee.person_id == actor.person_id
+    )
+    if any(
+        is_recused_in_any_part(attendee, facts.by_id(paragraph.id).place)
+        for attendee in own_attendance
+    ):
         raise DomainError("correction.recused")
-    wanted = _checked(session, wanted, paragraph, row)
-    today, following = clock.today(), queries.last_number(session, meeting.id) + 1
+    wanted = _validate_correction(session, wanted, paragraph, row)
+    today, next_number = clock.today(), queries.get_last_correction_number(session, meeting.id) + 1
     # The person signs as chair if they chair the body, else as director.
-    chairs = (Role.CHAIR, meeting.body_id) in actor.seats
-    context = correction_context(
+    is_chair = (Role.CHAIR, meeting.body_id) in actor.seats
+    context = build_correction_context(
         version,
         row,
         wanted,
-        number=following,
+        number=next_number,
         made_on=today,
         name=actor.name,
-        role=ROLE_WORDS[Role.CHAIR if chairs else Role.DIRECTOR],
+        role=ROLE_WORDS[Role.CHAIR if is_chair else Role.DIRECTOR],
     )
-    made = files.render_document(
-        session, kinds.RATTELSE, context, correction_properties(context, today)
+    rendered = files.render_document(
+        session, kinds.RATTELSE, context, build_correction_properties(context, today)
     )
-    return Prepared(following, context, made.content, made.sha256, paragraph, version, wanted)
+    return PreparedCorrection(
+        next_number, context, rendered.content, rendered.sha256, paragraph, version, wanted
+    )
 
 
-def correct(
+def sign_correction(
     session: Session,
     *,
     actor: Actor,
     meeting: Meeting,
     number: int,
-    wanted: WantedCorrection,
+    wanted: CorrectionRequest,
     sha256: str,
     strong: Mapping[str, str],
 ) -> Correction:
@@ -162,8 +169,10 @@ def correct(
     """
     # so that two corrections cannot get the same number
     agenda_queries.lock_meeting(session, meeting.id)
-    made = prepare(session, actor=actor, meeting=meeting, number=number, wanted=wanted)
-    if made.sha256 != sha256:
+    prepared = prepare_correction(
+        session, actor=actor, meeting=meeting, number=number, wanted=wanted
+    )
+    if prepared.sha256 != sha256:
         raise DomainError("correction.changed")
     statement = f"Jag undertecknar rättelsen av § {number} från den {format_day(meeting.held_on)}"
     assurance = confirm_strongly(
@@ -173,94 +182,110 @@ def correct(
         session,
         actor=actor,
         kind=kinds.RATTELSE.name,
-        title=str(made.context["rubrik"]),
-        filename=correction_filename(made.context, made.number),
+        title=str(prepared.context["rubrik"]),
+        filename=correction_filename(prepared.context, prepared.number),
         media_type=domain.DOCX,
-        content=made.content,
-        data=made.context,
+        content=prepared.content,
+        data=prepared.context,
     )
-    signed = made.context["underskrift"]
-    kept = Correction(
+    signature = prepared.context["underskrift"]
+    saved_correction = Correction(
         meeting_id=meeting.id,
-        paragraph_id=made.paragraph.id,
-        minutes_version_id=made.version.id,
-        number=made.number,
-        was=made.wanted.was,
-        should_be=made.wanted.should_be,
+        paragraph_id=prepared.paragraph.id,
+        minutes_version_id=prepared.version.id,
+        number=prepared.number,
+        was=prepared.wanted.was,
+        should_be=prepared.wanted.should_be,
         reason=wanted.reason,
         made_by_id=actor.person_id,
-        made_by=f"{signed['namn']}, {signed['roll']}",
+        made_by=f"{signature['namn']}, {signature['roll']}",
         made_at=clock.now(),
         file_version_id=file_version.id,
         sha256=file_version.sha256,
         assurance=assurance,
     )
-    session.add(kept)
+    session.add(saved_correction)
     session.flush()
-    _register(session, actor, meeting, kept, made)
+    _register_correction(session, actor, meeting, saved_correction, prepared)
     if wanted.ruling is not None:
-        cause = f"{title(kept.number)} av {made.context['paragraf']}"
-        ruling_corrected(session, actor, made.paragraph.id, wanted.ruling, cause)
+        cause = (
+            f"{format_correction_title(saved_correction.number)} av {prepared.context['paragraf']}"
+        )
+        ruling_corrected(session, actor, prepared.paragraph.id, wanted.ruling, cause)
     sealing.request_pdf(session, source=file_version, sealed=True)
-    return kept
+    return saved_correction
 
 
-def _register(
-    session: Session, actor: Actor, meeting: Meeting, kept: Correction, made: Prepared
+def _register_correction(
+    session: Session,
+    actor: Actor,
+    meeting: Meeting,
+    correction: Correction,
+    prepared: PreparedCorrection,
 ) -> None:
     """Register a rättelse in the cases of the minutes and of the §, and log it (rule O4)."""
-    name = made.context["paragraf"]
-    for case_id in sorted(filter(None, {meeting.case_id, made.paragraph.case_id})):
+    label_text = prepared.context["paragraf"]
+    for case_id in sorted(filter(None, {meeting.case_id, prepared.paragraph.case_id})):
         register.register_record(
             session,
             actor=actor,
             case_id=case_id,
-            content=f"{title(kept.number)} av {name} den {meeting.day.text}",
+            content=(
+                f"{format_correction_title(correction.number)} av {label_text} den "
+                f"{meeting.day.text}"
+            ),
             is_public=True,
-            file_version_ids=[kept.file_version_id],
+            file_version_ids=[correction.file_version_id],
         )
-    said = f"rättade {name}: ”{kept.was}” ska vara ”{kept.should_be}”"
-    facts = {"sha256": kept.sha256, "assurance": kept.assurance}
-    _note(session, actor, meeting, "made", said, **facts)
+    log_sentence = f"rättade {label_text}: ”{correction.was}” ska vara ”{correction.should_be}”"
+    details = {"sha256": correction.sha256, "assurance": correction.assurance}
+    _record_audit(session, actor, meeting, "made", log_sentence, **details)
 
 
 def list_paragraph_notes(session: Session, paragraph_ids: Sequence[int]) -> list[ParagraphNote]:
     """Return the rättelser of §§ as the minutes, their extracts and lists show them."""
-    found = queries.of_paragraphs(session, paragraph_ids)
-    if not found:
+    rows_by_paragraph = queries.map_corrections_by_paragraph(session, paragraph_ids)
+    if not rows_by_paragraph:
         return []
     charter = organisation.get_charter(session)
     return [
         ParagraphNote(
             paragraph_id=row.paragraph_id,
             number=row.number,
-            title=title(row.number),
-            text=_sentence(row, paragraph_label(charter, row)),
+            title=format_correction_title(row.number),
+            text=_describe_row(row, paragraph_label(charter, row)),
         )
-        for rows in found.values()
+        for rows in rows_by_paragraph.values()
         for row in rows
     ]
 
 
-def _sentence(row: queries.CorrectionRow, name: str) -> str:
-    wanted, made_on = (
-        WantedCorrection(row.was, row.should_be, row.reason),
+def _describe_row(row: queries.CorrectionRow, label_text: str) -> str:
+    correction, made_on = (
+        CorrectionRequest(row.was, row.should_be, row.reason),
         clock.local_date(row.made_at),
     )
-    return sentence(name, row.held_on, wanted, made_by=row.made_by, made_on=made_on)
+    return describe_correction(
+        label_text, row.held_on, correction, made_by=row.made_by, made_on=made_on
+    )
 
 
 def paragraph_label(charter: Charter, row: queries.CorrectionRow) -> str:
     """Return the label of the § that a rättelse corrects."""
     year = row.held_on.year
-    return label(charter.get_paragraph_pattern(row.body_id, year), row.paragraph_number, year)
+    return format_label(
+        charter.get_paragraph_pattern(row.body_id, year), row.paragraph_number, year
+    )
 
 
 def verify_corrections(session: Session) -> list[Verification]:
     """Verify that every rättelse's file still has the bytes that were signed (rules UNL, O4)."""
-    rows = queries.all_corrections(session)
+    rows = queries.list_all_corrections(session)
     findings = tuple(
-        Finding(f"correction {row.id}", f"{title(row.number)} har inte den fil som undertecknades.")
+        Finding(
+            f"correction {row.id}",
+            f"{format_correction_title(row.number)} har inte den fil som undertecknades.",
+        )
         for row in rows
         if row.file_version.sha256 != row.sha256 or files.describe_file_damage(row.sha256)
     )

@@ -15,14 +15,14 @@ from app.meetings.minutes.exchange import MEETING
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
-    _join_the_file()
+    _register_export_part()
     app.register_blueprint(routes.pages)
-    workspace_panels.subscribe(routes.meeting_panel)
-    case_panels.subscribe(routes.case_panel)
+    workspace_panels.subscribe(routes.build_meeting_panel)
+    case_panels.subscribe(routes.build_case_panel)
     verifications.subscribe(services.verify_corrections)
 
 
-def _join_the_file() -> None:
+def _register_export_part() -> None:
     """Add the rättelser to a meeting's export file."""
     MEETING.add_part(
         "corrections",

@@ -67,7 +67,7 @@ class EarlierAttendee:
     def words(self) -> str:
         """The roles shown beside the name: "ledamot, justerare"."""
         recused = ", ".join(map(str, self.recused_from))
-        said = (
+        parts = (
             self.title or CAPACITY_WORDS[self.capacity],
             self.replaces and f"tjänstgör för {self.replaces}",
             recused and f"jäv i § {recused}",
@@ -75,7 +75,7 @@ class EarlierAttendee:
             self.takes_minutes and "sekreterare",
             not self.present and "frånvarande",
         )
-        return ", ".join(dict.fromkeys(one for one in said if one))
+        return ", ".join(dict.fromkeys(part for part in parts if part))
 
 
 @dataclass(frozen=True, slots=True)
@@ -141,23 +141,23 @@ def split_decision(lines: Sequence[str]) -> tuple[tuple[str, ...], bool]:
     return tuple(lines), True
 
 
-def masked(value: Any) -> Any:
+def mask_nested(node: Any) -> Any:
     """Mask every personnummer in a text, or in nested lists and dicts of texts (rule GDPR)."""
-    if isinstance(value, dict):
-        return {name: masked(one) for name, one in value.items()}
-    if isinstance(value, list | tuple):
-        return [masked(one) for one in value]
-    return mask_personal_numbers(value) if isinstance(value, str) else value
+    if isinstance(node, dict):
+        return {name: mask_nested(child) for name, child in node.items()}
+    if isinstance(node, list | tuple):
+        return [mask_nested(child) for child in node]
+    return mask_personal_numbers(node) if isinstance(node, str) else node
 
 
-def decided(clauses: Iterable[str], *, plain: bool) -> tuple[str, ...]:
+def format_decision_lines(clauses: Iterable[str], *, plain: bool) -> tuple[str, ...]:
     """Return a decision's clauses for display, each with "att" unless it is plain."""
     return tuple(clause if plain else f"att {clause}" for clause in clauses)
 
 
-def span(numbers: Iterable[int]) -> str:
+def format_paragraph_range(numbers: Iterable[int]) -> str:
     """Return "§§ 1–7" or "§ 4"; empty for no numbers."""
-    found = sorted(numbers)
-    if len(found) > 1:
-        return f"§§ {found[0]}–{found[-1]}"
-    return f"§ {found[0]}" if found else ""
+    sorted_numbers = sorted(numbers)
+    if len(sorted_numbers) > 1:
+        return f"§§ {sorted_numbers[0]}–{sorted_numbers[-1]}"
+    return f"§ {sorted_numbers[0]}" if sorted_numbers else ""

@@ -15,7 +15,7 @@ from app.association.organisation.models import Body
 from app.association.register.models import Case
 from app.kernel.database.db import Base
 from app.kernel.database.editing import content_version
-from app.meetings.legacy_minutes.domain import decided
+from app.meetings.legacy_minutes.domain import format_decision_lines
 
 
 class EarlierMinutes(Base):
@@ -72,7 +72,7 @@ class EarlierParagraph(Base):
     @property
     def decision_lines(self) -> tuple[str, ...]:
         """The decision's lines for display, or else the suggested ones."""
-        return decided(self.clauses, plain=self.plain) or tuple(self.suggestion)
+        return format_decision_lines(self.clauses, plain=self.plain) or tuple(self.suggestion)
 
     @property
     def version(self) -> int:

@@ -18,7 +18,7 @@ from app.meetings.legacy_minutes.domain import (
     NO_HEADING,
     SEE_FILE,
     WITHHELD,
-    decided,
+    format_decision_lines,
 )
 from app.meetings.legacy_minutes.models import EarlierMinutes, EarlierParagraph
 
@@ -49,7 +49,7 @@ class EarlierDecisionRow(NamedTuple):
     clauses: tuple[str, ...]
 
 
-def minutes(session: Session, minutes_id: int) -> EarlierMinutes:
+def get_minutes(session: Session, minutes_id: int) -> EarlierMinutes:
     """Return imported minutes by id; raises NotFound."""
     return db.or_404(session.get(EarlierMinutes, minutes_id))
 
@@ -67,20 +67,22 @@ def list_paragraphs(session: Session, ids: Collection[int]) -> Sequence[EarlierP
     return session.scalars(statement.order_by(EarlierParagraph.id)).all()
 
 
-def of_day(session: Session, body_id: int, day: date) -> Sequence[EarlierMinutes]:
+def list_minutes_on_day(session: Session, body_id: int, day: date) -> Sequence[EarlierMinutes]:
     """Return a body's minutes of one day."""
-    own = EarlierMinutes.body_id == body_id, EarlierMinutes.held_on == day
-    return session.scalars(select(EarlierMinutes).where(*own).order_by(EarlierMinutes.id)).all()
+    conditions = EarlierMinutes.body_id == body_id, EarlierMinutes.held_on == day
+    return session.scalars(
+        select(EarlierMinutes).where(*conditions).order_by(EarlierMinutes.id)
+    ).all()
 
 
-def kept_in(session: Session, case_id: int) -> EarlierMinutes | None:
+def find_minutes_by_case(session: Session, case_id: int) -> EarlierMinutes | None:
     """Return the minutes whose files a case holds."""
     return session.scalar(select(EarlierMinutes).where(EarlierMinutes.case_id == case_id))
 
 
-def with_file(session: Session, content: bytes) -> EarlierMinutes | None:
+def find_minutes_by_file_content(session: Session, content: bytes) -> EarlierMinutes | None:
     """Return the minutes that have a file with these very bytes."""
-    found = (
+    statement = (
         select(EarlierMinutes)
         .join(Record, Record.case_id == EarlierMinutes.case_id)
         .join(Record.files)
@@ -89,57 +91,57 @@ def with_file(session: Session, content: bytes) -> EarlierMinutes | None:
             Record.struck_at.is_(None), FileVersion.sha256 == hashlib.sha256(content).hexdigest()
         )
     )
-    return session.scalar(found.order_by(EarlierMinutes.id).limit(1))
+    return session.scalar(statement.order_by(EarlierMinutes.id).limit(1))
 
 
-def cases_named(session: Session, found: EarlierMinutes) -> set[str]:
+def list_registered_case_numbers(session: Session, minutes: EarlierMinutes) -> set[str]:
     """Return the case numbers in the minutes that exist in the register."""
-    named = Case.number.in_({one.case_number for one in found.paragraphs})
-    return set(session.scalars(select(Case.number).where(named, Case.struck_at.is_(None))))
+    is_named = Case.number.in_({paragraph.case_number for paragraph in minutes.paragraphs})
+    return set(session.scalars(select(Case.number).where(is_named, Case.struck_at.is_(None))))
 
 
-def own_cases() -> Select[int]:
+def select_minutes_case_ids() -> Select[int]:
     """Select the ids of the cases that hold the files of imported minutes."""
     return select(EarlierMinutes.case_id)
 
 
-def marked() -> Select[int]:
+def select_secret_minutes_ids() -> Select[int]:
     """Select the minutes that the office has marked as secret, where any § may be so (O3)."""
-    mark = Record.confidentiality_provision
-    files = select(Record.case_id).where(
-        Record.moved_in, mark != "", ~mark.startswith(MARKED_AS_READ)
+    provision = Record.confidentiality_provision
+    marked_case_ids = select(Record.case_id).where(
+        Record.moved_in, provision != "", ~provision.startswith(MARKED_AS_READ)
     )
-    either = (Case.confidentiality_provision != "") | Case.id.in_(files)
-    return select(EarlierMinutes.id).join(EarlierMinutes.case).where(either).correlate(None)
+    is_marked = (Case.confidentiality_provision != "") | Case.id.in_(marked_case_ids)
+    return select(EarlierMinutes.id).join(EarlierMinutes.case).where(is_marked).correlate(None)
 
 
 def find_last_headings(
     session: Session, body_id: int, day: date
 ) -> tuple[date, dict[int, str]] | None:
     """Return the day of a body's last minutes before a day, and its open headings by §."""
-    found = session.scalar(
+    last_minutes = session.scalar(
         select(EarlierMinutes)
         .where(EarlierMinutes.body_id == body_id, EarlierMinutes.held_on < day)
-        .where(EarlierMinutes.id.not_in(marked()))
+        .where(EarlierMinutes.id.not_in(select_secret_minutes_ids()))
         .order_by(EarlierMinutes.held_on.desc(), EarlierMinutes.id.desc())
         .limit(1)
     )
-    if found is None:
+    if last_minutes is None:
         return None
-    return found.held_on, {
+    return last_minutes.held_on, {
         p.number: p.heading
-        for p in found.paragraphs
+        for p in last_minutes.paragraphs
         if not p.withheld and p.heading not in {SEE_FILE, NO_HEADING}
     }
 
 
-def listed(session: Session) -> list[MinutesRow]:
+def list_minutes(session: Session) -> list[MinutesRow]:
     """Return all imported minutes, the latest first."""
-    return db.fetch_all(session, MinutesRow, _listed())
+    return db.fetch_all(session, MinutesRow, _select_minutes_rows())
 
 
 @prepared
-def _listed() -> Statement:
+def _select_minutes_rows() -> Statement:
     return (
         select(
             EarlierMinutes.id,
@@ -157,65 +159,73 @@ def _listed() -> Statement:
     )
 
 
-def _in(year: int) -> ColumnElement[bool]:
+def _held_in_year(year: int) -> ColumnElement[bool]:
     return EarlierMinutes.held_on.between(date(year, 1, 1), date(year, 12, 31))
 
 
-def of_year(session: Session, year: int) -> Sequence[EarlierMinutes]:
+def list_minutes_of_year(session: Session, year: int) -> Sequence[EarlierMinutes]:
     """Return the minutes of a year."""
     return session.scalars(
-        select(EarlierMinutes).where(_in(year)).order_by(EarlierMinutes.id)
+        select(EarlierMinutes).where(_held_in_year(year)).order_by(EarlierMinutes.id)
     ).all()
 
 
-def numbers(session: Session, body_id: int, year: int) -> set[int]:
+def list_paragraph_numbers(session: Session, body_id: int, year: int) -> set[int]:
     """Return the § numbers used in a body's imported minutes of a year."""
-    asked = select(EarlierParagraph.number).join(EarlierParagraph.minutes)
-    return set(session.scalars(asked.where(EarlierMinutes.body_id == body_id, _in(year))))
+    statement = select(EarlierParagraph.number).join(EarlierParagraph.minutes)
+    return set(
+        session.scalars(statement.where(EarlierMinutes.body_id == body_id, _held_in_year(year)))
+    )
 
 
-def decisions(session: Session, year: int, *, whole: bool = True) -> list[EarlierDecisionRow]:
+def list_decisions(session: Session, year: int, *, whole: bool = True) -> list[EarlierDecisionRow]:
     """Return a year's imported §§; unless ``whole``, those of secret minutes lose their text."""
-    hidden = () if whole else set(session.scalars(marked()))
+    secret_ids = () if whole else set(session.scalars(select_secret_minutes_ids()))
     return [
-        row._replace(heading=WITHHELD, clauses=()) if row.minutes_id in hidden else row
-        for row in _decisions(session, _in(year))
+        row._replace(heading=WITHHELD, clauses=()) if row.minutes_id in secret_ids else row
+        for row in _list_decisions_where(session, _held_in_year(year))
     ]
 
 
-def about(session: Session, case_number: str) -> list[EarlierDecisionRow]:
+def list_decisions_about_case(session: Session, case_number: str) -> list[EarlierDecisionRow]:
     """Return the §§ that name a case."""
-    return _decisions(session, EarlierParagraph.case_number == case_number)
+    return _list_decisions_where(session, EarlierParagraph.case_number == case_number)
 
 
-def cited(session: Session, days: Collection[date]) -> dict[tuple[date, int], EarlierDecisionRow]:
+def map_decisions_by_citation(
+    session: Session, days: Collection[date]
+) -> dict[tuple[date, int], EarlierDecisionRow]:
     """Return the imported §§ of the given days, keyed by (day, § number)."""
-    found = _decisions(session, EarlierMinutes.held_on.in_(days)) if days else []
-    return {(one.held_on, one.number): one for one in reversed(found)}
+    rows = _list_decisions_where(session, EarlierMinutes.held_on.in_(days)) if days else []
+    return {(row.held_on, row.number): row for row in reversed(rows)}
 
 
-def _decisions(session: Session, *among: ColumnElement[bool]) -> list[EarlierDecisionRow]:
-    one = EarlierParagraph
+def _list_decisions_where(
+    session: Session, *conditions: ColumnElement[bool]
+) -> list[EarlierDecisionRow]:
+    paragraph = EarlierParagraph
     rows = session.execute(
         select(
-            one.minutes_id,
-            one.number,
+            paragraph.minutes_id,
+            paragraph.number,
             EarlierMinutes.held_on,
             EarlierMinutes.body_id,
             Body.name.label("body_name"),
-            one.heading,
+            paragraph.heading,
             Case.id.label("case_id"),
-            one.case_number,
-            one.clauses,
-            one.plain,
+            paragraph.case_number,
+            paragraph.clauses,
+            paragraph.plain,
         )
-        .join(one.minutes)
+        .join(paragraph.minutes)
         .join(EarlierMinutes.body)
-        .outerjoin(Case, and_(Case.number == one.case_number, Case.struck_at.is_(None)))
-        .where(*among)
-        .order_by(EarlierMinutes.held_on, EarlierMinutes.body_id, one.number, one.id)
+        .outerjoin(Case, and_(Case.number == paragraph.case_number, Case.struck_at.is_(None)))
+        .where(*conditions)
+        .order_by(EarlierMinutes.held_on, EarlierMinutes.body_id, paragraph.number, paragraph.id)
     )
     return [
-        db.from_row(EarlierDecisionRow, row, clauses=decided(row.clauses, plain=row.plain))
+        db.from_row(
+            EarlierDecisionRow, row, clauses=format_decision_lines(row.clauses, plain=row.plain)
+        )
         for row in rows
     ]

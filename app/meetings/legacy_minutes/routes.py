@@ -23,8 +23,8 @@ from app.meetings.legacy_minutes.domain import (
     SEE_FILE,
     EarlierAttendee,
     EarlierParagraphFacts,
+    format_paragraph_range,
     skip_heading,
-    span,
 )
 from app.meetings.legacy_minutes.forms import ParagraphForm
 from app.meetings.legacy_minutes.models import EarlierMinutes
@@ -40,26 +40,28 @@ pages = Blueprint("earlier", __name__, url_prefix="/tidigare-protokoll")
 @requires(READ_EARLIER)
 def read(minutes_id: int) -> ViewResponse:
     """Show imported minutes: their text as written, and their files."""
-    minutes = _minutes(minutes_id)
+    minutes = _get_authorized_minutes(minutes_id)
     records = register.list_records(db.session(), minutes.case_id)
-    files = _files(minutes, records)
-    whole = require_actor().may(READ_REGISTER) or minutes.id not in set(
-        db.session().scalars(queries.marked())
+    files = _list_readable_files(minutes, records)
+    may_read_all = require_actor().may(READ_REGISTER) or minutes.id not in set(
+        db.session().scalars(queries.select_secret_minutes_ids())
     )
     return render_template(
         "meetings/legacy_minutes/read.html",
         minutes=minutes,
-        outside=minutes.outside if whole else {"withheld": True},
+        outside=minutes.outside if may_read_all else {"withheld": True},
         paragraphs=[
-            one
-            if whole
-            else EarlierParagraphFacts(one.number, "", one.case_number, withheld=True).kept
-            for one in minutes.paragraphs
+            paragraph
+            if may_read_all
+            else EarlierParagraphFacts(
+                paragraph.number, "", paragraph.case_number, withheld=True
+            ).kept
+            for paragraph in minutes.paragraphs
         ],
         has_text=_has_text(minutes),
-        span=span(one.number for one in minutes.paragraphs),
-        attendance=[EarlierAttendee(**one) for one in minutes.attendance],
-        cases=queries.cases_named(db.session(), minutes),
+        span=format_paragraph_range(paragraph.number for paragraph in minutes.paragraphs),
+        attendance=[EarlierAttendee(**attendee) for attendee in minutes.attendance],
+        cases=queries.list_registered_case_numbers(db.session(), minutes),
         files=[file for _, file in files],
         marked=len(files) < sum(len(record.files) for record in records),
         may_correct=require_actor().may(CORRECT_EARLIER),
@@ -90,20 +92,22 @@ def correct(minutes_id: int, number: int) -> ViewResponse:
 @requires(READ_EARLIER)
 def file(minutes_id: int, file_version_id: int) -> ViewResponse:
     """Download an original file of imported minutes."""
-    session, minutes = db.session(), _minutes(minutes_id)
-    for serial, row in _files(minutes, register.list_records(session, minutes.case_id)):
+    session, minutes = db.session(), _get_authorized_minutes(minutes_id)
+    for serial, row in _list_readable_files(
+        minutes, register.list_records(session, minutes.case_id)
+    ):
         if row.id == file_version_id:
-            found = register.get_record_file(
+            file_version = register.get_record_file(
                 session, case_id=minutes.case_id, serial=serial, file_version_id=row.id
             )
-            return download_stored(found)
+            return download_stored(file_version)
     raise NotFound
 
 
-def _minutes(minutes_id: int) -> EarlierMinutes:
-    found = queries.minutes(db.session(), minutes_id)
-    authorize(READ_EARLIER, found)
-    return found
+def _get_authorized_minutes(minutes_id: int) -> EarlierMinutes:
+    minutes = queries.get_minutes(db.session(), minutes_id)
+    authorize(READ_EARLIER, minutes)
+    return minutes
 
 
 def _has_text(minutes: EarlierMinutes) -> bool:
@@ -114,7 +118,7 @@ def _has_text(minutes: EarlierMinutes) -> bool:
     )
 
 
-def _files(
+def _list_readable_files(
     minutes: EarlierMinutes, records: list[register.RecordRow]
 ) -> list[tuple[int, register.FileRow]]:
     """Return the minutes' files; secret ones only for readers of the register (rule O3)."""
@@ -130,14 +134,14 @@ def _files(
 def list_meeting_links(session: Session, actor: Actor) -> list[tuple[int, PanelLink]]:
     """Return (year, link) for each imported meeting that the user may read."""
     return [
-        (row.held_on.year, _meeting_link(row))
-        for row in queries.listed(session)
+        (row.held_on.year, _build_meeting_link(row))
+        for row in queries.list_minutes(session)
         if actor.may(READ_EARLIER, row)
     ]
 
 
-def _meeting_link(row: queries.MinutesRow) -> PanelLink:
-    numbers = span({one for one in (row.first, row.last) if one})
+def _build_meeting_link(row: queries.MinutesRow) -> PanelLink:
+    numbers = format_paragraph_range({number for number in (row.first, row.last) if number})
     return PanelLink(
         f"{row.body_name} {ui.short_date(row.held_on)}",
         url_for("earlier.read", minutes_id=row.id),
@@ -145,36 +149,45 @@ def _meeting_link(row: queries.MinutesRow) -> PanelLink:
     )
 
 
-def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Build the case page's panel: the imported minutes it holds, or the §§ that name it."""
-    own = queries.kept_in(session, case.id) if case.number.startswith(OWN_CASE) else None
-    if own is not None and actor.may(READ_EARLIER, own):
-        link = PanelLink("Läs protokollet", url_for("earlier.read", minutes_id=own.id))
+    held_minutes = (
+        queries.find_minutes_by_case(session, case.id) if case.number.startswith(OWN_CASE) else None
+    )
+    if held_minutes is not None and actor.may(READ_EARLIER, held_minutes):
+        link = PanelLink("Läs protokollet", url_for("earlier.read", minutes_id=held_minutes.id))
         return CasePanel("Protokoll från tiden före Klubba", (link,))
     links = tuple(
         PanelLink(
             f"{row.body_name} {ui.short_date(row.held_on)}, § {row.number}",
-            _place(row),
+            _build_paragraph_url(row),
             note=row.heading,
         )
-        for row in queries.about(session, case.number)
+        for row in queries.list_decisions_about_case(session, case.number)
         if actor.may(READ_EARLIER, row)
     )
     return CasePanel("Behandlat före Klubba", links)
 
 
-def decision_places(
+def map_citation_urls(
     session: Session, actor: Actor, cited: Collection[DecisionCited]
 ) -> dict[DecisionCited, str]:
     """Return the URL of each cited § from before Klubba that is imported and readable."""
-    known = queries.cited(session, {one.earlier_on for one in cited if one.earlier_on})
+    rows_by_citation = queries.map_decisions_by_citation(
+        session, {citation.earlier_on for citation in cited if citation.earlier_on}
+    )
     rows = {
-        one: known.get((one.earlier_on, int(number)))
-        for one in cited
-        if one.earlier_on and (number := one.paragraph_label.removeprefix("§ ")).isdecimal()
+        citation: rows_by_citation.get((citation.earlier_on, int(number)))
+        for citation in cited
+        if citation.earlier_on
+        and (number := citation.paragraph_label.removeprefix("§ ")).isdecimal()
     }
-    return {one: _place(row) for one, row in rows.items() if row and actor.may(READ_EARLIER, row)}
+    return {
+        citation: _build_paragraph_url(row)
+        for citation, row in rows.items()
+        if row and actor.may(READ_EARLIER, row)
+    }
 
 
-def _place(row: queries.EarlierDecisionRow) -> str:
+def _build_paragraph_url(row: queries.EarlierDecisionRow) -> str:
     return url_for("earlier.read", minutes_id=row.minutes_id, _anchor=f"p{row.number}")

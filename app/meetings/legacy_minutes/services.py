@@ -25,32 +25,34 @@ from app.meetings.legacy_minutes.domain import (
     OWN_CASE,
     EarlierFacts,
     EarlierParagraphFacts,
-    masked,
-    span,
+    format_paragraph_range,
+    mask_nested,
     split_decision,
 )
 from app.meetings.legacy_minutes.models import EarlierMinutes, EarlierParagraph
 
 
-def _same(session: Session, body_id: int, facts: EarlierFacts) -> EarlierMinutes | None:
+def _find_same_meeting(
+    session: Session, body_id: int, facts: EarlierFacts
+) -> EarlierMinutes | None:
     """Find already imported minutes of the same meeting: same day, unless no § is shared."""
-    numbers = {one.number for one in facts.paragraphs}
-    for found in queries.of_day(session, body_id, facts.held_on):
-        there = {one.number for one in found.paragraphs}
-        if numbers & there or not (numbers and there):
-            return found
+    numbers = {paragraph.number for paragraph in facts.paragraphs}
+    for minutes in queries.list_minutes_on_day(session, body_id, facts.held_on):
+        stored_numbers = {paragraph.number for paragraph in minutes.paragraphs}
+        if numbers & stored_numbers or not (numbers and stored_numbers):
+            return minutes
     return None
 
 
-def _check(facts: EarlierFacts) -> None:
+def _validate_facts(facts: EarlierFacts) -> None:
     if facts.held_on > clock.today():
         raise DomainError("earlier.not_held", field="held_on", day=facts.held_on)
-    for number, times in Counter(one.number for one in facts.paragraphs).items():
-        if times > 1:
+    for number, occurrences in Counter(paragraph.number for paragraph in facts.paragraphs).items():
+        if occurrences > 1:
             raise DomainError("earlier.number_twice", number=number, day=facts.held_on)
 
 
-def keep(
+def import_minutes(
     session: Session,
     *,
     actor: Actor | None,
@@ -67,27 +69,37 @@ def keep(
     Raises:
         DomainError: for a day to come, a § that stands twice, an empty or too large file.
     """
-    _check(facts)
-    minutes = _same(session, body_id, facts) or _read_out(session, actor, body_id, facts)
+    _validate_facts(facts)
+    minutes = _find_same_meeting(session, body_id, facts) or _create_minutes(
+        session, actor, body_id, facts
+    )
     numbers = {paragraph.number for paragraph in minutes.paragraphs}
     minutes.paragraphs += [
         _create_paragraph(p.kept) for p in facts.paragraphs if p.number not in numbers
     ]
-    _register(session, actor, minutes, facts, sensitive.mask_personal_numbers(filename), content)
+    _register_file(
+        session, actor, minutes, facts, sensitive.mask_personal_numbers(filename), content
+    )
     return minutes
 
 
-def _read_out(
+def _create_minutes(
     session: Session, actor: Actor | None, body_id: int, facts: EarlierFacts
 ) -> EarlierMinutes:
     # The number is outside the series: the office's own register may come in later.
-    first = f"{OWN_CASE}{facts.held_on}"
-    names = (f"{first} ({number})" if number > 1 else first for number in count(1))
+    base_number = f"{OWN_CASE}{facts.held_on}"
+    case_numbers = (
+        f"{base_number} ({number})" if number > 1 else base_number for number in count(1)
+    )
     body = organisation.get_body(session, body_id)
     case = register_services.adopt_case(
         session,
         actor=actor,
-        number=next(name for name in names if register.find_case(session, name) is None),
+        number=next(
+            case_number
+            for case_number in case_numbers
+            if register.find_case(session, case_number) is None
+        ),
         heading=capfirst(f"{domain.format_genitive(body.name)} sammanträde {facts.held_on}"),
         opened_on=facts.held_on,
     )
@@ -98,11 +110,11 @@ def _read_out(
         held_on=facts.held_on,
         opened_at=facts.opened_at,
         closed_at=facts.closed_at,
-        place=masked(facts.place),
+        place=mask_nested(facts.place),
         attendance=[],
         attested_on=facts.attested_on,
         posted_on=facts.posted_on,
-        outside={"withheld": True} if facts.withheld else masked(facts.outside),
+        outside={"withheld": True} if facts.withheld else mask_nested(facts.outside),
     )
     session.add(minutes)
     sentence = f"importerade protokollet från {facts.held_on}"
@@ -110,7 +122,7 @@ def _read_out(
     return minutes
 
 
-def _register(
+def _register_file(
     session: Session,
     actor: Actor | None,
     minutes: EarlierMinutes,
@@ -118,7 +130,7 @@ def _register(
     filename: str,
     content: bytes,
 ) -> None:
-    title = f"Protokoll {facts.held_on} {span(one.number for one in facts.paragraphs)}".strip()
+    title = f"Protokoll {facts.held_on} {format_paragraph_range(paragraph.number for paragraph in facts.paragraphs)}".strip()
     file = files.store(
         session,
         actor=actor,
@@ -137,10 +149,10 @@ def _register(
         file_version_ids=[file.id],
         moved_in=True,
     )
-    secret = {one.number for one in facts.paragraphs if one.withheld}
-    secret |= {one.number for one in minutes.paragraphs if one.withheld}
-    if secret or facts.withheld or minutes.outside.get("withheld"):
-        numbers = f", § {', '.join(map(str, sorted(secret)))}" if secret else ""
+    secret_numbers = {paragraph.number for paragraph in facts.paragraphs if paragraph.withheld}
+    secret_numbers |= {paragraph.number for paragraph in minutes.paragraphs if paragraph.withheld}
+    if secret_numbers or facts.withheld or minutes.outside.get("withheld"):
+        numbers = f", § {', '.join(map(str, sorted(secret_numbers)))}" if secret_numbers else ""
         provision = MARKED_AS_READ + numbers
         mark = Confidentiality(provision, organisation.get_association(session).name, clock.today())
         register_services.mark_case(
@@ -151,9 +163,9 @@ def _register(
 def _create_paragraph(facts: EarlierParagraphFacts) -> EarlierParagraph:
     paragraph = EarlierParagraph(
         number=facts.number,
-        heading=masked(facts.heading),
-        case_number=masked(facts.case_number),
-        blocks=masked(facts.blocks),
+        heading=mask_nested(facts.heading),
+        case_number=mask_nested(facts.case_number),
+        blocks=mask_nested(facts.blocks),
         withheld=facts.withheld,
     )
     _set_decision(paragraph, facts.decision, confirmed=facts.confirmed)
@@ -164,8 +176,8 @@ def _set_decision(paragraph: EarlierParagraph, lines: Sequence[str], *, confirme
     if confirmed and not lines:
         raise DomainError("earlier.no_decision", field="decision", number=paragraph.number)
     clauses, paragraph.plain = split_decision(lines if confirmed else ())
-    paragraph.clauses, paragraph.confirmed = masked(clauses), confirmed
-    paragraph.suggestion = [] if confirmed else masked(lines)
+    paragraph.clauses, paragraph.confirmed = mask_nested(clauses), confirmed
+    paragraph.suggestion = [] if confirmed else mask_nested(lines)
 
 
 def correct_paragraph(
@@ -188,7 +200,10 @@ def correct_paragraph(
     if paragraph.clauses and not was_confirmed:
         # Earlier releases cut these lines out of the text, so this is their only copy.
         paragraph.blocks = [{"text": line, "bold": False} for line in paragraph.decision_lines]
-    paragraph.heading, paragraph.case_number = masked(heading) or NO_HEADING, masked(case_number)
+    paragraph.heading, paragraph.case_number = (
+        mask_nested(heading) or NO_HEADING,
+        mask_nested(case_number),
+    )
     _set_decision(paragraph, decision, confirmed=confirmed)
     if paragraph.version == version:
         return

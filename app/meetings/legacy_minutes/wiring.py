@@ -10,6 +10,6 @@ from app.meetings.legacy_minutes import domain, queries, routes
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    case_panels.subscribe(routes.case_panel)
-    decisions_read.subscribe(routes.decision_places)
-    meeting_cases.subscribe(queries.own_cases)
+    case_panels.subscribe(routes.build_case_panel)
+    decisions_read.subscribe(routes.map_citation_urls)
+    meeting_cases.subscribe(queries.select_minutes_case_ids)

@@ -27,7 +27,7 @@ def export(day: date, name: str | None) -> None:
     """Write the meeting of DATE to standard output."""
     with db.new_session(read_only=True) as session:
         try:
-            content = exchange.export_meeting(session, day, body_id=_body_id(session, name))
+            content = exchange.export_meeting(session, day, body_id=_find_body_id(session, name))
         except NotFound:
             raise click.ClickException(f"Det finns inget sammanträde den {day}.") from None
         except DomainError as error:
@@ -35,7 +35,7 @@ def export(day: date, name: str | None) -> None:
     click.echo(content, nl=False)
 
 
-def _body_id(session: Session, name: str | None) -> int | None:
+def _find_body_id(session: Session, name: str | None) -> int | None:
     if name is None:
         return None
     for body in organisation.list_bodies(session):
@@ -49,8 +49,8 @@ def _body_id(session: Session, name: str | None) -> int | None:
 def import_file(file: BinaryIO) -> None:
     """Import a meeting from FILE ("-" is standard input), in one transaction."""
     with cli.import_transaction() as session:
-        made = exchange.import_meeting(session, actor=None, content=file)
-        day = made.held_on.isoformat()
+        meeting = exchange.import_meeting(session, actor=None, content=file)
+        day = meeting.held_on.isoformat()
     click.echo(f"Sammanträdet {day} är inläst.")
 
 

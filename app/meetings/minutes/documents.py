@@ -14,18 +14,23 @@ from app.documents.word import Value, parse_prose, parse_prose_lines
 from app.kernel.text.swedish import capfirst, format_day, join_words
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain import acts, freezing, outcomes, roster, sentences
-from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, lines_of
-from app.meetings.minutes.domain.terms import LISTS, runs, runs_label, signatures_at
+from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts, split_nonblank_lines
+from app.meetings.minutes.domain.terms import (
+    ROSTER_KEYS,
+    build_extract_signatures,
+    format_runs_label,
+    group_into_runs,
+)
 from app.meetings.minutes.models import MinutesVersion
 
 Context = dict[str, Value]
 
 
-def minutes_context(facts: MinutesFacts, association: Letterhead) -> Context:
+def build_minutes_context(facts: MinutesFacts, association: Letterhead) -> Context:
     """Build the context of the minutes, which is frozen with them and shown on their page."""
-    people = roster.roster(facts)
-    wanted = freezing.signers(facts)
-    meeting = (
+    lists = roster.build_roster(facts)
+    signers = freezing.list_signers(facts)
+    meeting_name = (
         f"{format_genitive(format_mid_sentence(facts.body_name))} sammanträde den "
         f"{facts.hours.dates_in_words}"
     )
@@ -36,23 +41,25 @@ def minutes_context(facts: MinutesFacts, association: Letterhead) -> Context:
         "datum": facts.held_on.isoformat(),
         "sammantradesdatum": facts.hours.dates,
         "dnr": facts.case_number,
-        "rubrik": f"Protokoll från {meeting}",
-        **add_details({**_rosters(people), "franvarande": _absent(people.absent)}),
-        "plats_och_tid": f"{facts.place}, {outcomes.sittings(facts)}",
+        "rubrik": f"Protokoll från {meeting_name}",
+        **add_person_details(
+            {**_build_roster_lists(lists), "franvarande": _build_absent_list(lists.absent)}
+        ),
+        "plats_och_tid": f"{facts.place}, {outcomes.format_sitting_hours(facts)}",
         "justerare": join_words(person.name for person in facts.attesters),
-        "justeringens_plats_och_tid": _attestation_words(facts),
-        "justeras_senast": dates_of(facts).last_day.isoformat(),
+        "justeringens_plats_och_tid": _describe_attestation_place(facts),
+        "justeras_senast": compute_attestation_dates(facts).last_day.isoformat(),
         "paragrafspann": facts.span,
         "beslut_forst": facts.charter.decision_first,
         "underskrifter": [
-            freezing.signature_row(
-                one,
-                wrote_too=freezing.also_wrote(facts, one),
-                spans=freezing.signed_spans(facts, one),
+            freezing.build_signature_row(
+                signer,
+                wrote_too=freezing.is_chair_and_secretary(facts, signer),
+                spans=freezing.format_signed_spans(facts, signer),
             )
-            for one in wanted
+            for signer in signers
         ],
-        "signatarer": [{"namn": signer.name, "initialer": ""} for signer in wanted],
+        "signatarer": [{"namn": signer.name, "initialer": ""} for signer in signers],
         "anslag": {
             "organ": f"{facts.body_name} för {association.name}",
             "sammantradesdatum": facts.hours.dates,
@@ -63,24 +70,29 @@ def minutes_context(facts: MinutesFacts, association: Letterhead) -> Context:
             "forvaras": facts.kept_at,
             "underskrift": "",
         },
-        "paragrafer": [_paragraph(facts, one) for one in facts.paragraphs],
-        "deltagande": _participation(facts),
+        "paragrafer": [
+            _build_paragraph_context(facts, paragraph) for paragraph in facts.paragraphs
+        ],
+        "deltagande": _build_participation(facts),
     }
 
 
-def dates_of(facts: MinutesFacts) -> freezing.AttestationDates:
+def compute_attestation_dates(facts: MinutesFacts) -> freezing.AttestationDates:
     """Return when the minutes are to be attested, by the association's rules (rule K7)."""
     return freezing.attestation_dates(facts.hours.last_day, facts.charter)
 
 
-def signed_context(version: MinutesVersion) -> Context:
+def build_signed_context(version: MinutesVersion) -> Context:
     """Return the frozen context with each signature's date added, for display only."""
     rows = zip(version.data["underskrifter"], version.signatures, strict=True)
-    signed = [{**row, "justerat": one.attested_on.isoformat() if one else ""} for row, one in rows]
-    return {**version.data, "underskrifter": signed}
+    signature_rows = [
+        {**row, "justerat": signature.attested_on.isoformat() if signature else ""}
+        for row, signature in rows
+    ]
+    return {**version.data, "underskrifter": signature_rows}
 
 
-def extract_context(
+def build_extract_context(
     frozen: Mapping[str, Any],
     *,
     numbers: Sequence[int],
@@ -97,22 +109,24 @@ def extract_context(
     signature in the order of the signers, ``posted`` a sentence about the notice, and
     ``certified_by`` a name and a role.
     """
-    chosen = [i for i, one in enumerate(frozen["paragrafer"]) if one["tal"] in set(numbers)]
-    rows = [frozen["paragrafer"][i] for i in chosen]
-    cases = {row["dnr"] for row in rows if row["dnr"]}
-    last = max(attested)
+    chosen_indexes = [
+        i for i, paragraph in enumerate(frozen["paragrafer"]) if paragraph["tal"] in set(numbers)
+    ]
+    rows = [frozen["paragrafer"][i] for i in chosen_indexes]
+    case_numbers = {row["dnr"] for row in rows if row["dnr"]}
+    last_attested_on = max(attested)
     return {
         **{name: frozen[name] for name in ("forbund", "organ", "datum", "sammantradesdatum")},
-        **_took_part(frozen, chosen, pattern, year),
+        **_build_extract_participants(frozen, chosen_indexes, pattern, year),
         "dokumenttyp": "Protokollsutdrag",
-        "dnr": cases.pop() if len(cases) == 1 else frozen["dnr"],
+        "dnr": case_numbers.pop() if len(case_numbers) == 1 else frozen["dnr"],
         "rubrik": frozen["rubrik"].replace("Protokoll från", "Utdrag ur protokoll från", 1),
         "plats_och_tid": frozen["plats_och_tid"],
         "justerare": frozen["justerare"],
-        "paragrafspann": runs_label(pattern, runs(sorted(numbers)), year),
+        "paragrafspann": format_runs_label(pattern, group_into_runs(sorted(numbers)), year),
         "beslut_forst": frozen["beslut_forst"],
-        **signatures_at(frozen, numbers, attested=attested, pattern=pattern, year=year),
-        "justerat": f"Protokollet justerades den {format_day(last)}.",
+        **build_extract_signatures(frozen, numbers, attested=attested, pattern=pattern, year=year),
+        "justerat": f"Protokollet justerades den {format_day(last_attested_on)}.",
         "anslaget": posted,
         "bestyrkande": {
             "text": "Utdragets överensstämmelse med protokollet intygas.",
@@ -124,20 +138,23 @@ def extract_context(
     }
 
 
-def _attestation_words(facts: MinutesFacts) -> str:
+def _describe_attestation_place(facts: MinutesFacts) -> str:
     """Return "Kansliet, måndagen den 28 november 2016 kl. 13.00", as far as it is agreed."""
-    place, day, at = facts.attestation_place, facts.attestation_on, facts.attestation_time
+    place, day, clock_time = facts.attestation_place, facts.attestation_on, facts.attestation_time
     when = (
-        f"{format_day(day, 'EEEE')}en den {format_day(day)}{sentences.at_words(at)}" if day else ""
+        f"{format_day(day, 'EEEE')}en den "
+        f"{format_day(day)}{sentences.format_time_suffix(clock_time)}"
+        if day
+        else ""
     )
     return capfirst(", ".join(filter(None, (place, when))))
 
 
-def add_details(context: Mapping[str, Any]) -> Context:
+def add_person_details(context: Mapping[str, Any]) -> Context:
     """Return the cover's lists of people, adding a line with each person's role and so on."""
     return {
         group: [{**person, "uppgifter": _join_details(person)} for person in context[group]]
-        for group in (*LISTS, "franvarande")
+        for group in (*ROSTER_KEYS, "franvarande")
         if group in context
     }
 
@@ -149,23 +166,27 @@ def _join_details(person: Mapping[str, str]) -> str:
     return ", ".join(filter(None, (role, person.get("organisation"), person.get("paragrafer"))))
 
 
-def _rosters(lists: roster.Roster) -> Context:
+def _build_roster_lists(lists: roster.Roster) -> Context:
     groups = (lists.deciding, lists.not_serving, lists.others)
     return {
-        name: [_person(name, entry) for entry in group]
-        for name, group in zip(LISTS, groups, strict=True)
+        name: [_build_person_context(name, entry) for entry in group]
+        for name, group in zip(ROSTER_KEYS, groups, strict=True)
     }
 
 
-def _absent(entries: Sequence[roster.RosterLine]) -> list[Value]:
+def _build_absent_list(entries: Sequence[roster.RosterLine]) -> list[Value]:
     """Build the cover's list of seat holders who never attended."""
     return [
-        {name: value for name, value in _person("franvarande", one).items() if name != "paragrafer"}
-        for one in entries
+        {
+            name: value
+            for name, value in _build_person_context("franvarande", entry).items()
+            if name != "paragrafer"
+        }
+        for entry in entries
     ]
 
 
-def _person(group: str, entry: roster.RosterLine) -> Context:
+def _build_person_context(group: str, entry: roster.RosterLine) -> Context:
     person: Context = {
         "namn": entry.name,
         "roll": entry.role,
@@ -180,93 +201,100 @@ def _person(group: str, entry: roster.RosterLine) -> Context:
     return person
 
 
-def _participation(facts: MinutesFacts) -> Context:
+def _build_participation(facts: MinutesFacts) -> Context:
     """Record each §'s participants and quorum, so that extracts need only the frozen data."""
     people: list[Context] = []
-    places = []
-    for one in facts.paragraphs:
-        found = _rosters(roster.roster_at(facts, one.place))
-        place: Context = {"beslutsforhet": roster.quorum_words(facts.table, one.place)}
-        for name in LISTS:
-            rows = cast("list[Context]", found[name])
+    participations = []
+    for paragraph in facts.paragraphs:
+        lists = _build_roster_lists(roster.build_roster_at(facts, paragraph.place))
+        participation: Context = {
+            "beslutsforhet": roster.describe_quorum(facts.table, paragraph.place)
+        }
+        for name in ROSTER_KEYS:
+            rows = cast("list[Context]", lists[name])
             people += [row for row in rows if row not in people]
-            place[name] = [people.index(row) for row in rows]
-        places.append(place)
-    return {"personer": people, "paragrafer": places}
+            participation[name] = [people.index(row) for row in rows]
+        participations.append(participation)
+    return {"personer": people, "paragrafer": participations}
 
 
-def _took_part(
-    frozen: Mapping[str, Any], chosen: Sequence[int], pattern: str, year: int
+def _build_extract_participants(
+    frozen: Mapping[str, Any], chosen_indexes: Sequence[int], pattern: str, year: int
 ) -> Context:
     """Build the three participant lists for an extract, with §§ for those not at all of them."""
     people, places = frozen["deltagande"]["personer"], frozen["deltagande"]["paragrafer"]
     lists: dict[str, list[dict[str, Any]]] = {}
-    for name in LISTS:
-        seen: list[tuple[dict[str, Any], list[int], list[str]]] = []  # with whole §§ and parts
-        for i in chosen:
-            for person in (people[at] for at in places[i][name]):
-                known = next((one for one in seen if _alike(one[0], person)), None)
-                if known is None:
-                    known = ({**person}, [], [])
-                    seen.append(known)
-                row, whole, parts = known
+    for name in ROSTER_KEYS:
+        entries: list[tuple[dict[str, Any], list[int], list[str]]] = []  # with whole §§ and parts
+        for i in chosen_indexes:
+            for person in (people[person_index] for person_index in places[i][name]):
+                entry = next(
+                    (candidate for candidate in entries if _is_same_person(candidate[0], person)),
+                    None,
+                )
+                if entry is None:
+                    entry = ({**person}, [], [])
+                    entries.append(entry)
+                row, whole_numbers, parts = entry
                 if len(person["roll"]) > len(row["roll"]):
                     row |= {"roll": person["roll"], "text": person["text"]}
                 if person["paragrafer"]:
                     parts.append(person["paragrafer"])
                 else:
-                    whole.append(frozen["paragrafer"][i]["tal"])
+                    whole_numbers.append(frozen["paragrafer"][i]["tal"])
         lists[name] = [
-            {**row, "paragrafer": ", ".join([*_spans(whole, pattern, year), *parts])}
-            if len(whole) < len(chosen)
+            {**row, "paragrafer": ", ".join([*_format_spans(whole_numbers, pattern, year), *parts])}
+            if len(whole_numbers) < len(chosen_indexes)
             else row
-            for row, whole, parts in seen
+            for row, whole_numbers, parts in entries
         ]
     # Anyone who served is listed only as deciding, as on the minutes' front page.
-    served = {(row["namn"], row["organisation"]) for row in lists[LISTS[0]]}
-    idle = [row for row in lists[LISTS[1]] if (row["namn"], row["organisation"]) not in served]
-    return {**lists, LISTS[1]: idle}
+    served = {(row["namn"], row["organisation"]) for row in lists[ROSTER_KEYS[0]]}
+    not_serving = [
+        row for row in lists[ROSTER_KEYS[1]] if (row["namn"], row["organisation"]) not in served
+    ]
+    return {**lists, ROSTER_KEYS[1]: not_serving}
 
 
-def _alike(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
+def _is_same_person(row: Mapping[str, Any], other_row: Mapping[str, Any]) -> bool:
     """Return whether two rows are the same person, differing at most by a role in part of a §."""
-    names = ("namn", "organisation", "titel", "ersatter")
-    if any(one.get(name) != other.get(name) for name in names):
+    identity_keys = ("namn", "organisation", "titel", "ersatter")
+    if any(row.get(name) != other_row.get(name) for name in identity_keys):
         return False
-    short, long = sorted((one["roll"], other["roll"]), key=len)
+    short, long = sorted((row["roll"], other_row["roll"]), key=len)
     return bool(short == long or (long.startswith(short) and "del av" in long))
 
 
-def _spans(numbers: Sequence[int], pattern: str, year: int) -> list[str]:
-    return [runs_label(pattern, runs(numbers), year)] if numbers else []
+def _format_spans(numbers: Sequence[int], pattern: str, year: int) -> list[str]:
+    return [format_runs_label(pattern, group_into_runs(numbers), year)] if numbers else []
 
 
-def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
+def _build_paragraph_context(facts: MinutesFacts, paragraph: ParagraphFacts) -> Context:
     charter = facts.charter
-    proposal = list_printed_proposal(one)
-    is_partial = one.summoned_proposal is None and len(proposal) < len(one.proposal)
-    proposal_lead = _DIFFERING_PART if is_partial else _lead(charter.proposal_words)
+    proposal = list_printed_proposal(paragraph)
+    is_partial = paragraph.summoned_proposal is None and len(proposal) < len(paragraph.proposal)
+    proposal_lead = _DIFFERING_PART if is_partial else _strip_colon(charter.proposal_words)
     return {
-        "tal": one.number,
-        "nummer": one.label,
-        "rubrik": one.heading,
-        "dnr": one.case_number,
-        "omedelbart_justerad": outcomes.immediate_sentence(one),
-        "narvaro": opening_sentences(facts, one.place),
-        "jav": list(roster.recusal_sentences(facts, one.place)),
-        "bakgrund": parse_prose(one.background),
+        "tal": paragraph.number,
+        "nummer": paragraph.label,
+        "rubrik": paragraph.heading,
+        "dnr": paragraph.case_number,
+        "omedelbart_justerad": outcomes.immediate_sentence(paragraph),
+        "narvaro": opening_sentences(facts, paragraph.place),
+        "jav": list(roster.recusal_sentences(facts, paragraph.place)),
+        "bakgrund": parse_prose(paragraph.background),
         "forslag_inledning": proposal_lead if proposal else "",
         "forslag": proposal,
-        **acts.deliberation_data(facts, one),
-        "beslut_inledning": _lead(charter.decision_words) if one.clauses else "",
-        "beslut": list(one.clauses),
-        "reservationer_rubrik": acts.reservation_heading(facts, one.place),
-        "reservationer": list(acts.reservation_sentences(facts, one.place)),
+        **acts.build_deliberation_context(facts, paragraph),
+        "beslut_inledning": _strip_colon(charter.decision_words) if paragraph.clauses else "",
+        "beslut": list(paragraph.clauses),
+        "reservationer_rubrik": acts.reservation_heading(facts, paragraph.place),
+        "reservationer": list(acts.reservation_sentences(facts, paragraph.place)),
         "anteckningar": [
-            *acts.statement_sentences(facts, one.place),
-            *sentences.leaving_sentences(facts, one.place),
-            *outcomes.closing_notes(one),
-            *parse_prose_lines(one.notes),
+            *acts.statement_sentences(facts, paragraph.place),
+            *sentences.leaving_sentences(facts, paragraph.place),
+            *outcomes.closing_notes(paragraph),
+            *parse_prose_lines(paragraph.notes),
         ],
         "bilagor": [
             {
@@ -274,9 +302,9 @@ def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
                 "titel": annex.title,
                 "text": f"Bilaga {annex.number}, {annex.title}",
             }
-            for annex in one.annexes
+            for annex in paragraph.annexes
         ],
-        "expedieras": lines_of(one.dispatch_to),
+        "expedieras": split_nonblank_lines(paragraph.dispatch_to),
     }
 
 
@@ -289,7 +317,7 @@ def opening_sentences(facts: MinutesFacts, place: int) -> list[str]:
     ]
 
 
-def composed_sentences(facts: MinutesFacts, place: int) -> list[str]:
+def list_generated_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return the sentences that Klubba generates for a §, to show to the secretary."""
     return [
         *opening_sentences(facts, place),
@@ -313,6 +341,6 @@ def list_printed_proposal(paragraph: ParagraphFacts) -> list[Value]:
     return [clause for clause in paragraph.proposal if clause not in paragraph.clauses]
 
 
-def _lead(words: str) -> str:
+def _strip_colon(lead_in: str) -> str:
     """Return the words without the colon that the layout writes."""
-    return words.strip().removesuffix(":")
+    return lead_in.strip().removesuffix(":")

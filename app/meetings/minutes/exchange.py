@@ -54,7 +54,7 @@ from app.meetings.minutes.domain.drafts import Draft
 from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.domain.terms import BallotKind, Capacity, ChangeKind, Choice, Outcome
-from app.meetings.minutes.services.attestation import note_imported
+from app.meetings.minutes.services.attestation import audit_imported_signatures
 
 _DELIBERATION: Parts = {
     "motions": FilePart(
@@ -104,14 +104,16 @@ _VERSION = FilePart(
 )
 
 
-def _series(_file: object, given: Json, meeting: Meeting) -> str | None:
-    numbered = given["number"] is not None
+def _derive_series(_file: object, paragraph: Json, meeting: Meeting) -> str | None:
+    numbered = paragraph["number"] is not None
     return terms.series_of(meeting.body_id, meeting.held_on.year) if numbered else None
 
 
-def _day(file: transfer.Importer, given: Json, _: object) -> MeetingDate:
-    body = file.session.scalars(select(Body).where(Body.name == given["body"])).one()
-    return agenda_queries.free_occasion(file.session, body, date.fromisoformat(given["held_on"]))
+def _derive_meeting_day(importer: transfer.Importer, meeting: Json, _: object) -> MeetingDate:
+    body = importer.session.scalars(select(Body).where(Body.name == meeting["body"])).one()
+    return agenda_queries.allocate_meeting_date(
+        importer.session, body, date.fromisoformat(meeting["held_on"])
+    )
 
 
 MEETING = Format(
@@ -131,7 +133,9 @@ MEETING = Format(
     key="meeting",
     root=FilePart(
         model=Meeting,
-        left={"day": Omitted("named apart from the day's other meetings here", _day)},
+        left={
+            "day": Omitted("named apart from the day's other meetings here", _derive_meeting_day)
+        },
         # A notice stays on the board where it was put up; elsewhere the meeting waits for one.
         instead={MeetingState.POSTED: MeetingState.ATTESTED},
         parts={
@@ -180,7 +184,7 @@ MEETING = Format(
             parent="meeting_id",
             place="position",
             left={
-                "series": Omitted("made of the body and the year", _series),
+                "series": Omitted("made of the body and the year", _derive_series),
                 "record_id": Omitted("a case's records stay in its register"),
             },
             parts={
@@ -251,98 +255,104 @@ MEETING = Format(
 )
 
 
-_OUTSIDE = {"remote", "uploaded"}  # signing methods that produce an evidence file
+_EXTERNAL_METHODS = {"remote", "uploaded"}  # signing methods that produce an evidence file
 
 
-def _times(document: Json) -> Iterator[JsonProblem]:
+def _check_times(document: Json) -> Iterator[JsonProblem]:
     """Report a meeting or a break that ends before it starts; past midnight is another day."""
     meeting, minutes = document["meeting"], document["minutes"] or {}
     ends_on = meeting.get("ends_on")
     if ends_on is None:
-        yield from _backwards("$.meeting", meeting, another_day=False)
+        yield from _check_end_after_start("$.meeting", meeting, may_pass_midnight=False)
     elif ends_on <= meeting["held_on"]:
         expected = f"väntade en dag efter {meeting['held_on']}"
         yield JsonProblem("$.meeting.ends_on", f"{expected}, fann {ends_on}.")
-    for place, one in enumerate(minutes.get("adjournments", ())):
-        yield from _backwards(f"$.minutes.adjournments[{place}]", one, another_day=True)
+    for index, adjournment in enumerate(minutes.get("adjournments", ())):
+        yield from _check_end_after_start(
+            f"$.minutes.adjournments[{index}]", adjournment, may_pass_midnight=True
+        )
 
 
-def _backwards(path: str, one: Json, *, another_day: bool) -> Iterator[JsonProblem]:
+def _check_end_after_start(
+    path: str, period: Json, *, may_pass_midnight: bool
+) -> Iterator[JsonProblem]:
     starts_at, ends_at = (
-        json_notation.parse_iso_time(one["starts_at"]),
-        json_notation.parse_iso_time(one["ends_at"]),
+        json_notation.parse_iso_time(period["starts_at"]),
+        json_notation.parse_iso_time(period["ends_at"]),
     )
     if (
         starts_at
         and ends_at
-        and (ends_at == starts_at or (ends_at < starts_at and not another_day))
+        and (ends_at == starts_at or (ends_at < starts_at and not may_pass_midnight))
     ):
-        expected = f"väntade ett klockslag efter {one['starts_at']}"
-        yield JsonProblem(f"{path}.ends_at", f"{expected}, fann {one['ends_at']}.")
+        expected = f"väntade ett klockslag efter {period['starts_at']}"
+        yield JsonProblem(f"{path}.ends_at", f"{expected}, fann {period['ends_at']}.")
 
 
-def _summonses(document: Json) -> Iterator[JsonProblem]:
-    for place, summons in enumerate(document["summonses"]):
+def _check_summonses(document: Json) -> Iterator[JsonProblem]:
+    for index, summons in enumerate(document["summonses"]):
         is_outside = summons.get("outside_on") is not None
         if is_outside != (summons.get("outside_method") is not None):
-            yield JsonProblem(f"$.summonses[{place}].outside_method", "anges ihop med outside_on")
+            yield JsonProblem(f"$.summonses[{index}].outside_method", "anges ihop med outside_on")
         if not is_outside and (summons["kind"] == "cancellation") != (summons["file"] is None):
             expected = "väntade en fil, utom för ett inställt sammanträde."
-            yield JsonProblem(f"$.summonses[{place}].file", expected)
+            yield JsonProblem(f"$.summonses[{index}].file", expected)
 
 
-def _attendance(document: Json) -> Iterator[JsonProblem]:
-    for place, one in enumerate(document["attendance"]):
-        path = f"$.attendance[{place}]"
-        if one["chairs"] and one["attests"]:
+def _check_attendance(document: Json) -> Iterator[JsonProblem]:
+    for index, attendee in enumerate(document["attendance"]):
+        path = f"$.attendance[{index}]"
+        if attendee["chairs"] and attendee["attests"]:
             yield JsonProblem(
                 f"{path}.attests", "den som leder sammanträdet kan inte också justera."
             )
-        if one["replaces"] is not None and one["capacity"] != Capacity.SUBSTITUTE:
+        if attendee["replaces"] is not None and attendee["capacity"] != Capacity.SUBSTITUTE:
             yield JsonProblem(f"{path}.replaces", "bara en ersättare kan ersätta någon.")
-        for number, change in enumerate(one["changes"]):
-            inner = f"{path}.changes[{number}]"
-            yield from _recused(inner, one, change)
+        for number, change in enumerate(attendee["changes"]):
+            change_path = f"{path}.changes[{number}]"
+            yield from _check_recusal(change_path, attendee, change)
             if change["to"] is not None and change["to"] < change["from"]:
-                yield JsonProblem(f"{inner}.to", f"väntade minst {change['from']}.")
+                yield JsonProblem(f"{change_path}.to", f"väntade minst {change['from']}.")
             if change["question"] and change["to"] != change["from"]:
-                yield JsonProblem(f"{inner}.question", "en fråga hör till en enda paragraf.")
+                yield JsonProblem(f"{change_path}.question", "en fråga hör till en enda paragraf.")
 
 
-def _recused(path: str, one: Json, change: Json) -> Iterator[JsonProblem]:
+def _check_recusal(path: str, attendee: Json, change: Json) -> Iterator[JsonProblem]:
     """Report a ruling without a recusal, or a recusal without a ruling (rules K12, K13)."""
-    recusal = change["kind"] == ChangeKind.RECUSED
-    if recusal != (change["ruling"] is not None):
+    is_recusal = change["kind"] == ChangeKind.RECUSED
+    if is_recusal != (change["ruling"] is not None):
         yield JsonProblem(f"{path}.ruling", "väntade ett utfall för en fråga om jäv, och bara då.")
-    if not recusal and (change["ground_kind"] or change["raised_by"]):
+    if not is_recusal and (change["ground_kind"] or change["raised_by"]):
         yield JsonProblem(
             f"{path}.kind", "väntade recused, eftersom grund eller väckt av är ifyllt."
         )
-    if change["raised_by"] == one["person"]:
+    if change["raised_by"] == attendee["person"]:
         yield JsonProblem(f"{path}.raised_by", "väntade någon annan som står i $.attendance.")
 
 
-def _outcomes(document: Json) -> Iterator[JsonProblem]:
-    for place, one in enumerate(document["paragraphs"]):
-        if one["tabled_until"] is not None and one["outcome"] != Outcome.TABLED:
-            path = f"$.paragraphs[{place}].tabled_until"
+def _check_outcomes(document: Json) -> Iterator[JsonProblem]:
+    for index, paragraph in enumerate(document["paragraphs"]):
+        if paragraph["tabled_until"] is not None and paragraph["outcome"] != Outcome.TABLED:
+            path = f"$.paragraphs[{index}].tabled_until"
             yield JsonProblem(path, "väntade null, eftersom ärendet inte är bordlagt.")
 
 
-def _decisions(document: Json) -> Iterator[JsonProblem]:
+def _check_decisions(document: Json) -> Iterator[JsonProblem]:
     """Report drafts and rulings that cannot be read."""
-    places = [(f"$.agenda[{at}]", item) for at, item in enumerate(document["agenda"])]
-    for at, paragraph in enumerate(document["paragraphs"]):
-        path = f"$.paragraphs[{at}]"
+    rows_by_path = [(f"$.agenda[{index}]", item) for index, item in enumerate(document["agenda"])]
+    for index, paragraph in enumerate(document["paragraphs"]):
+        path = f"$.paragraphs[{index}]"
         motions = enumerate(paragraph["deliberation"]["motions"])
-        places += [(path, paragraph)]
-        places += [(f"{path}.deliberation.motions[{number}]", each) for number, each in motions]
+        rows_by_path += [(path, paragraph)]
+        rows_by_path += [
+            (f"{path}.deliberation.motions[{number}]", motion) for number, motion in motions
+        ]
     readers = {
         "draft": Draft.from_json,
         "ruling": MatterRuling.from_json,
         "ending": Ending.from_json,
     }
-    for (path, row), (name, read) in product(places, readers.items()):
+    for (path, row), (name, read) in product(rows_by_path, readers.items()):
         try:
             if row.get(name) is not None:
                 read(row[name])
@@ -350,105 +360,111 @@ def _decisions(document: Json) -> Iterator[JsonProblem]:
             yield JsonProblem(f"{path}.{name}", "väntade ett objekt så som Klubba skriver det.")
 
 
-def _running_texts(document: Json) -> Iterator[JsonProblem]:
+def _check_rich_texts(document: Json) -> Iterator[JsonProblem]:
     """Report rich text blocks that cannot be printed, or that differ from the plain text."""
     for part, name in product(("agenda", "paragraphs"), ("background", "notes")):
-        for at, row in enumerate(document[part]):
+        for index, row in enumerate(document[part]):
             stored = row.get(f"{name}_blocks")
             if stored is not None and not is_storable(stored, row.get(name, "")):
                 message = f"väntade samma text som i {name}, så som Klubba skriver den."
-                yield JsonProblem(f"$.{part}[{at}].{name}_blocks", message)
+                yield JsonProblem(f"$.{part}[{index}].{name}_blocks", message)
 
 
-def _ballots(document: Json) -> Iterator[JsonProblem]:
+def _check_ballots(document: Json) -> Iterator[JsonProblem]:
     """Report ballots that the database's constraints would refuse (rules F14, F15)."""
-    for place, paragraph in enumerate(document["paragraphs"]):
+    for index, paragraph in enumerate(document["paragraphs"]):
         for number, ballot in enumerate(paragraph["deliberation"]["ballots"]):
-            path = f"$.paragraphs[{place}].deliberation.ballots[{number}]"
-            election = ballot["kind"] == BallotKind.ELECTION
-            counted = [ballot[f"{choice}_count"] for choice in ("yes", "no", "abstain")]
-            if not ballot["secret"] and counted != [None, None, None]:
-                words = "bara en sluten omröstning har antal i stället för röster."
-                yield JsonProblem(f"{path}.secret", words)
-            if ballot["casting"] is not None and (election or ballot["casting"] == Choice.ABSTAINS):
+            path = f"$.paragraphs[{index}].deliberation.ballots[{number}]"
+            is_election = ballot["kind"] == BallotKind.ELECTION
+            counts = [ballot[f"{choice}_count"] for choice in ("yes", "no", "abstain")]
+            if not ballot["secret"] and counts != [None, None, None]:
+                message = "bara en sluten omröstning har antal i stället för röster."
+                yield JsonProblem(f"{path}.secret", message)
+            if ballot["casting"] is not None and (
+                is_election or ballot["casting"] == Choice.ABSTAINS
+            ):
                 yield JsonProblem(
                     f"{path}.casting", "väntade yes eller no, och bara i en sakfråga."
                 )
-            if ballot["lot_fell_on"] and not election:
+            if ballot["lot_fell_on"] and not is_election:
                 yield JsonProblem(f"{path}.lot_fell_on", "lotten avgör bara val.")
 
 
-def _versions(document: Json) -> Iterator[JsonProblem]:
+def _check_versions(document: Json) -> Iterator[JsonProblem]:
     numbers = [(version["paragraph"], version["number"]) for version in document["versions"]]
     yield from check_duplicates("$.versions[{}].number", numbers, "versionen")
-    for place, version in enumerate(document["versions"]):
-        path = f"$.versions[{place}]"
+    for index, version in enumerate(document["versions"]):
+        path = f"$.versions[{index}]"
         if (version["voided_at"] is None) != (version["void_reason"] == ""):
             expected = "väntade ett skäl när versionen är upplåst, och bara då."
             yield JsonProblem(f"{path}.void_reason", expected)
-        signers = [one["person"] for one in version["signers"]]
-        signed = [one["person"] for one in version["attestations"]]
+        signers = [signer["person"] for signer in version["signers"]]
+        signed = [attestation["person"] for attestation in version["attestations"]]
         if version["voided_at"] is not None and set(signed) >= set(signers):
             expected = "väntade null, eftersom alla har justerat versionen."
             yield JsonProblem(f"{path}.voided_at", expected)
-        for number, one in enumerate(version["attestations"]):
-            inner = f"{path}.attestations[{number}]"
-            if one["person"] not in signers:
-                yield JsonProblem(f"{inner}.person", f"väntade någon ur {path}.signers.")
-            if (one["method"] == "on_paper") != (one["scan"] is not None):
+        for number, attestation in enumerate(version["attestations"]):
+            attestation_path = f"{path}.attestations[{number}]"
+            if attestation["person"] not in signers:
+                yield JsonProblem(f"{attestation_path}.person", f"väntade någon ur {path}.signers.")
+            if (attestation["method"] == "on_paper") != (attestation["scan"] is not None):
                 expected = "väntade en inläst sida för den som skrivit på papper, och bara då."
-                yield JsonProblem(f"{inner}.scan", expected)
-            if (one["method"] in _OUTSIDE) != (one["evidence"] is not None):
+                yield JsonProblem(f"{attestation_path}.scan", expected)
+            if (attestation["method"] in _EXTERNAL_METHODS) != (
+                attestation["evidence"] is not None
+            ):
                 expected = "väntade en fil för den som undertecknat hos en tjänst, och bara då."
-                yield JsonProblem(f"{inner}.evidence", expected)
+                yield JsonProblem(f"{attestation_path}.evidence", expected)
 
 
-def _state(document: Json) -> Iterator[JsonProblem]:
+def _check_state(document: Json) -> Iterator[JsonProblem]:
     """Report a meeting state that does not match the file's minutes and versions."""
     state = MeetingState(document["meeting"]["state"])
-    held = [name for name in ("attendance", "paragraphs", "versions") if document[name]]
+    filled_lists = [name for name in ("attendance", "paragraphs", "versions") if document[name]]
     if state in AGENDA_OPEN or state is MeetingState.CANCELLED:
         if document["minutes"] is not None:
             yield JsonProblem("$.minutes", f"väntade null, eftersom statusen är {state}.")
-        for name in held:
+        for name in filled_lists:
             yield JsonProblem(f"$.{name}", f"väntade en tom lista, eftersom statusen är {state}.")
         return
     if document["minutes"] is None:
         yield JsonProblem("$.minutes", f"väntade ett objekt, eftersom statusen är {state}.")
-    whole = [version for version in document["versions"] if version["paragraph"] is None]
-    standing = [version for version in whole if version["voided_at"] is None]
-    if len(standing) != (0 if state in WRITING_STATES else 1):
+    full_versions = [version for version in document["versions"] if version["paragraph"] is None]
+    current_versions = [version for version in full_versions if version["voided_at"] is None]
+    if len(current_versions) != (0 if state in WRITING_STATES else 1):
         expected = "ingen" if state in WRITING_STATES else "en"
         yield JsonProblem(
             "$.versions", f"väntade {expected} gällande version med statusen {state}."
         )
-    elif standing:
-        yield from _standing(document, standing[0], state)
+    elif current_versions:
+        yield from _check_current_version(document, current_versions[0], state)
 
 
-def _standing(document: Json, version: Json, state: MeetingState) -> Iterator[JsonProblem]:
+def _check_current_version(
+    document: Json, version: Json, state: MeetingState
+) -> Iterator[JsonProblem]:
     unsigned = len(version["signers"]) - len(version["attestations"])
     if (unsigned == 0) == (state is MeetingState.FROZEN):
         expected = "någon" if state is MeetingState.FROZEN else "ingen"
         yield JsonProblem(
             "$.meeting.state", f"statusen {state} väntar att {expected} återstår att justera."
         )
-    for place, paragraph in enumerate(document["paragraphs"]):
+    for index, paragraph in enumerate(document["paragraphs"]):
         if paragraph["number"] is None:
-            path = f"$.paragraphs[{place}].number"
+            path = f"$.paragraphs[{index}].number"
             yield JsonProblem(path, "väntade ett nummer, eftersom protokollet är låst.")
 
 
 RULES: tuple[Callable[[Json], Iterator[JsonProblem]], ...] = (
-    _times,
-    _summonses,
-    _attendance,
-    _outcomes,
-    _decisions,
-    _running_texts,
-    _ballots,
-    _versions,
-    _state,
+    _check_times,
+    _check_summonses,
+    _check_attendance,
+    _check_outcomes,
+    _check_decisions,
+    _check_rich_texts,
+    _check_ballots,
+    _check_versions,
+    _check_state,
 )
 
 
@@ -459,7 +475,9 @@ def export_meeting(session: Session, day: date, *, body_id: int | None = None) -
         NotFound: when there is no such meeting.
         DomainError: when two people cannot be told apart outside this register.
     """
-    return transfer.export_file(session, MEETING, agenda_queries.meeting_on(session, day, body_id))
+    return transfer.export_file(
+        session, MEETING, agenda_queries.get_meeting_on(session, day, body_id)
+    )
 
 
 def import_meeting(session: Session, *, actor: Actor | None, content: bytes | BinaryIO) -> Meeting:
@@ -471,27 +489,38 @@ def import_meeting(session: Session, *, actor: Actor | None, content: bytes | Bi
         ImportRefused: with the path and what was expected, for everything that is wrong.
     """
     document = transfer.parse_file(
-        session, MEETING, content, rules=RULES, here=lambda found: _taken(session, found)
+        session,
+        MEETING,
+        content,
+        rules=RULES,
+        here=lambda parsed: _check_conflicts(session, parsed),
     )
-    file = transfer.Importer(session, actor, MEETING, document)
-    made: Meeting = file.run()
-    numbers = [one["number"] for one in document["paragraphs"] if one["number"] is not None]
+    importer = transfer.Importer(session, actor, MEETING, document)
+    meeting: Meeting = importer.run()
+    numbers = [
+        paragraph["number"]
+        for paragraph in document["paragraphs"]
+        if paragraph["number"] is not None
+    ]
     # The series goes on after these, so that no number is given twice (rule NUM).
-    name = terms.counter_name(terms.series_of(made.body_id, made.held_on.year))
-    counters.continue_from(session, name, max(numbers, default=0))
-    _note(file, made)
+    counter = terms.counter_name(terms.series_of(meeting.body_id, meeting.held_on.year))
+    counters.continue_from(session, counter, max(numbers, default=0))
+    _record_import(importer, meeting)
     session.expire_all()
-    note_imported(session, actor, made)
-    return made
+    audit_imported_signatures(session, actor, meeting)
+    return meeting
 
 
-def _taken(session: Session, document: Json) -> Iterator[JsonProblem]:
+def _check_conflicts(session: Session, document: Json) -> Iterator[JsonProblem]:
     """Report conflicts with this register: case numbers, the day and § numbers (rule NUM)."""
-    for place, case in enumerate(document["cases"]):
-        found = register_queries.find_case(session, case["number"])
-        if found is not None and found.heading != case["heading"]:
-            words = f"diarienumret {case['number']} är redan ett annat ärende här: {found.heading}."
-            yield JsonProblem(f"$.cases[{place}].number", words)
+    for index, case in enumerate(document["cases"]):
+        existing_case = register_queries.find_case(session, case["number"])
+        if existing_case is not None and existing_case.heading != case["heading"]:
+            message = (
+                f"diarienumret {case['number']} är redan ett annat ärende här: "
+                f"{existing_case.heading}."
+            )
+            yield JsonProblem(f"$.cases[{index}].number", message)
     meeting = document["meeting"]
     body = session.scalar(select(Body).where(Body.name == meeting["body"]))
     if body is None:
@@ -503,41 +532,46 @@ def _taken(session: Session, document: Json) -> Iterator[JsonProblem]:
         time.fromisoformat(meeting["ends_at"]),
         json_notation.parse_iso_date(meeting.get("ends_on")),
     )
-    same_day = agenda_queries.meetings_that_day(session, body_id=body.id, day=hours.held_on)
-    if any(hours.overlaps(other.hours) for other in same_day):
+    same_day = agenda_queries.list_meetings_on_day(session, body_id=body.id, day=hours.held_on)
+    if any(hours.overlaps(other_day.hours) for other_day in same_day):
         yield JsonProblem("$.meeting.held_on", f"{body.name} har redan ett sammanträde den {day}.")
     same_uid = select(Meeting.held_on).where(Meeting.calendar_uid == meeting["calendar_uid"])
-    if (other := session.scalar(same_uid)) is not None and other != day:
+    if (other_day := session.scalar(same_uid)) is not None and other_day != day:
         yield JsonProblem(
-            "$.meeting.calendar_uid", f"samma kallelse hör till sammanträdet {other}."
+            "$.meeting.calendar_uid", f"samma kallelse hör till sammanträdet {other_day}."
         )
     series = body.id, hours.held_on.year
-    used = queries.numbers_in(session, *series) | legacy_minutes.numbers(session, *series)
-    for place, paragraph in enumerate(document["paragraphs"]):
-        if paragraph["number"] in used:
-            words = f"§ {paragraph['number']} är redan använd i {body.name} det året."
-            yield JsonProblem(f"$.paragraphs[{place}].number", words)
+    used_numbers = queries.list_used_numbers(
+        session, *series
+    ) | legacy_minutes.list_paragraph_numbers(session, *series)
+    for index, paragraph in enumerate(document["paragraphs"]):
+        if paragraph["number"] in used_numbers:
+            message = f"§ {paragraph['number']} är redan använd i {body.name} det året."
+            yield JsonProblem(f"$.paragraphs[{index}].number", message)
 
 
-def _note(file: transfer.Importer, meeting: Meeting) -> None:
+def _record_import(importer: transfer.Importer, meeting: Meeting) -> None:
     """Register the imported files, and write the import to the audit log (rules O1, O4)."""
-    day, versions = meeting.day.text, list(file.cache[FILES].values())
+    day, versions = meeting.day.text, list(importer.cache[FILES].values())
     register.register_record(
-        file.session,
-        actor=file.actor,
+        importer.session,
+        actor=importer.actor,
         case_id=meeting.case_id,
         content=f"Sammanträdet {day}, inläst från fil",
         file_version_ids=[version.id for version in versions],
     )
     audit_log.record(
-        file.session,
-        actor=file.actor,
+        importer.session,
+        actor=importer.actor,
         action="minutes.import",
         subject=meeting,
         sentence=f"läste in sammanträdet {day} från en fil",
         state=meeting.state,
-        paragraphs=len(file.document["paragraphs"]),
-        signatures=sum(len(one["attestations"]) for one in file.document["versions"]),
+        paragraphs=len(importer.document["paragraphs"]),
+        signatures=sum(
+            len(minutes_version["attestations"])
+            for minutes_version in importer.document["versions"]
+        ),
         sha256=[version.sha256 for version in versions],
     )
-    file.session.flush()
+    importer.session.flush()

@@ -429,7 +429,7 @@ class Statement(Base):
     text: Mapped[str]
 
 
-def _one(name: str, *columns: str, where: str) -> Index:
+def _partial_unique_index(name: str, *columns: str, where: str) -> Index:
     """Build a unique index over the rows that match a condition."""
     condition = text(where)
     return Index(
@@ -451,10 +451,16 @@ class MinutesVersion(Base):
     __tablename__ = "minutes_version"
     __table_args__ = (
         UniqueConstraint("id", "sha256"),
-        _one("version_of_minutes", "meeting_id", "number", where="paragraph_id IS NULL"),
-        _one("version_of_paragraph", "paragraph_id", "number", where="paragraph_id IS NOT NULL"),
-        _one("minutes_hold", "meeting_id", where="paragraph_id IS NULL AND voided_at IS NULL"),
-        _one("paragraph_holds", "paragraph_id", where="voided_at IS NULL"),
+        _partial_unique_index(
+            "version_of_minutes", "meeting_id", "number", where="paragraph_id IS NULL"
+        ),
+        _partial_unique_index(
+            "version_of_paragraph", "paragraph_id", "number", where="paragraph_id IS NOT NULL"
+        ),
+        _partial_unique_index(
+            "minutes_hold", "meeting_id", where="paragraph_id IS NULL AND voided_at IS NULL"
+        ),
+        _partial_unique_index("paragraph_holds", "paragraph_id", where="voided_at IS NULL"),
         CheckConstraint("(voided_at IS NULL) = (void_reason = '')", name="void_has_reason"),
     )
 
@@ -492,19 +498,26 @@ class MinutesVersion(Base):
     @property
     def waiting(self) -> list[Signer]:
         """The signers who have not signed yet."""
-        return [one for one in self.signers if self.signature_of(one.person_id) is None]
+        return [signer for signer in self.signers if self.signature_of(signer.person_id) is None]
 
     def signature_of(self, person_id: int) -> Attestation | None:
         """Return a person's attestation of this version, or None."""
-        return next((one for one in self.attestations if one.person_id == person_id), None)
+        return next(
+            (
+                attestation
+                for attestation in self.attestations
+                if attestation.person_id == person_id
+            ),
+            None,
+        )
 
     def is_signer(self, person_id: int) -> bool:
         """Return whether a person is one of this version's signers (rule ATT)."""
-        return any(one.person_id == person_id for one in self.signers)
+        return any(signer.person_id == person_id for signer in self.signers)
 
     def waits_for(self, person_id: int) -> bool:
         """Return whether a person is a signer who has not signed yet."""
-        return any(one.person_id == person_id for one in self.waiting)
+        return any(signer.person_id == person_id for signer in self.waiting)
 
 
 class Signer(Base):

@@ -35,30 +35,32 @@ def takes_its_minutes(actor: Actor | None, obj: object | None) -> bool:
     session = object_session(obj) if obj is not None else None
     if actor is None or session is None:
         return actor is not None and obj is None
-    own = taken_by(actor.person_id).where(Attendance.meeting_id == getattr(obj, "id", None))
-    return session.scalar(own) is not None
+    statement = select_meetings_minuted_by(actor.person_id).where(
+        Attendance.meeting_id == getattr(obj, "id", None)
+    )
+    return session.scalar(statement) is not None
 
 
-def leads_instead(actor: Actor | None, obj: object | None) -> bool:
+def is_acting_chair(actor: Actor | None, obj: object | None) -> bool:
     """Return whether the actor is a vice chair who chairs the meeting, until it is frozen."""
     session = object_session(obj) if obj is not None else None
     if actor is None or session is None:
         return False
     if (Role.VICE_CHAIR, getattr(obj, "body_id", None)) not in actor.seats:
         return False
-    leads = select(Attendance.id).filter_by(
+    statement = select(Attendance.id).filter_by(
         meeting_id=getattr(obj, "id", None), person_id=actor.person_id, chairs=True
     )
-    return not is_frozen(actor, obj) and session.scalar(leads) is not None
+    return not is_frozen(actor, obj) and session.scalar(statement) is not None
 
 
-def taken_by(person_id: int) -> Select[int]:
+def select_meetings_minuted_by(person_id: int) -> Select[int]:
     """Select the ids of the meetings where a person takes the minutes, for any §."""
-    writes = or_(Attendance.takes_minutes, Attendance.changes.any(kind=ChangeKind.WRITING))
-    return select(Attendance.meeting_id).where(Attendance.person_id == person_id, writes)
+    is_secretary = or_(Attendance.takes_minutes, Attendance.changes.any(kind=ChangeKind.WRITING))
+    return select(Attendance.meeting_id).where(Attendance.person_id == person_id, is_secretary)
 
 
-def signs(actor: Actor | None, obj: object | None) -> bool:
+def is_signer(actor: Actor | None, obj: object | None) -> bool:
     """Return whether the actor is a signer of the frozen version (rule ATT)."""
     if actor is None or obj is None:
         return actor is not None
@@ -77,7 +79,7 @@ def signed_by_all(_actor: Actor | None, obj: object | None) -> bool:
 
 # Write the minutes and mark attendance while they are a draft.
 WRITE_MINUTES = permission(
-    "minutes.write", is_office, chairs_its_body, takes_its_minutes, leads_instead
+    "minutes.write", is_office, chairs_its_body, takes_its_minutes, is_acting_chair
 )
 # Read them: a draft is the office's, the chair's and the secretary's, a frozen version the body's.
 READ_MINUTES = permission(
@@ -87,22 +89,22 @@ READ_MINUTES = permission(
     (has_meeting_seat, in_its_body, is_frozen),
     (is_auditor, is_attested),
     takes_its_minutes,
-    leads_instead,
+    is_acting_chair,
 )
 # Freeze and unlock them, and register what was signed on paper.
 FREEZE_MINUTES = permission("minutes.freeze", is_office)
 # Sign the frozen version oneself.
-ATTEST_MINUTES = permission("minutes.attest", (is_signed_in, signs))
+ATTEST_MINUTES = permission("minutes.attest", (is_signed_in, is_signer))
 # Read a § that was frozen by itself, before the whole minutes are (rule IMM).
 READ_IMMEDIATE = permission(
     "minutes.read_immediate",
     is_office,
     (has_meeting_seat, of_its_body),
-    (is_signed_in, signs),
+    (is_signed_in, is_signer),
     (is_auditor, signed_by_all),
 )
 # Read a version that was voided when the minutes were unlocked (rule UNL).
-READ_VOIDED = permission("minutes.read_voided", is_office, (is_signed_in, signs))
+READ_VOIDED = permission("minutes.read_voided", is_office, (is_signed_in, is_signer))
 # Take certified extracts.
 TAKE_EXTRACTS = permission("minutes.extract", is_office)
 # Read the list of the year's decisions.

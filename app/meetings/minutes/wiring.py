@@ -18,33 +18,33 @@ from app.meetings.minutes.routes import (  # they bring the others along
     attendance,
     held,
     panel,
-    presses,
+    quick_actions,
     reading,
     room,
 )
-from app.meetings.minutes.routes.immediate import immediate_links
+from app.meetings.minutes.routes.immediate import build_immediate_links_panel
 from app.meetings.minutes.services import access, attestation, freezing, writing
 
 
 def init_app(app: Flask) -> None:
     errors.register_messages(SENTENCES)
     app.register_blueprint(routes.pages)
-    app.add_template_global(routes.inside, "inside_meeting")
+    app.add_template_global(routes.may_read_meeting_pages, "inside_meeting")
     app.add_template_global(reading.confirmations_to_sign)
     cli.init_app(app)
     register_renderer("protokoll", freezing.render_minutes)
     register_renderer("protokollsutdrag", attestation.render_extract)
-    previous_changed.subscribe(writing.follow)
-    workspace_panels.subscribe(panel.minutes_panel)
-    workspace_panels.subscribe(immediate_links)
-    case_panels.subscribe(panel.treatment_panel)
-    decisions_read.subscribe(panel.decision_places)
-    services.attested_immediately.subscribe(freezing.bring_back_immediate)
-    services.paragraph_leaving.subscribe(access.leave)
-    numbers_given.subscribe(writing_queries.numbers_given)
-    number_series.subscribe(freezing.paragraph_series)
-    seat_used.subscribe(writing_queries.attended_by_seat)
-    tasks.subscribe(panel.minutes_tasks)
+    previous_changed.subscribe(writing.on_previous_meeting_changed)
+    workspace_panels.subscribe(panel.build_minutes_panel)
+    workspace_panels.subscribe(build_immediate_links_panel)
+    case_panels.subscribe(panel.build_treatment_panel)
+    decisions_read.subscribe(panel.map_citation_urls)
+    services.attested_immediately.subscribe(freezing.on_attested_immediately)
+    services.paragraph_leaving.subscribe(access.clear_current_paragraph)
+    numbers_given.subscribe(writing_queries.list_numbered_series)
+    number_series.subscribe(freezing.list_paragraph_series)
+    seat_used.subscribe(writing_queries.was_on_roster_during_seat)
+    tasks.subscribe(panel.list_minutes_tasks)
     audit_chain.verifications.subscribe(attestation.verify_minutes)
     menu.add_item(
         app,

@@ -16,7 +16,7 @@ from app.kernel.core.days import date_slug
 FRONT = "Handlingar"
 
 
-class Way(StrEnum):
+class Conversion(StrEnum):
     """How a file is converted to PDF pages."""
 
     AS_IT_IS = "as_it_is"
@@ -26,20 +26,22 @@ class Way(StrEnum):
     NONE = "none"
 
 
-_WAYS = {
-    PDF: Way.AS_IT_IS,
-    **dict.fromkeys((DOCX, XLSX, PPTX, ODT, ODS, ODP), Way.OFFICE),
-    **dict.fromkeys((PNG, JPEG), Way.IMAGE),
-    **dict.fromkeys((TXT, CSV), Way.TEXT),
+_CONVERSIONS = {
+    PDF: Conversion.AS_IT_IS,
+    **dict.fromkeys((DOCX, XLSX, PPTX, ODT, ODS, ODP), Conversion.OFFICE),
+    **dict.fromkeys((PNG, JPEG), Conversion.IMAGE),
+    **dict.fromkeys((TXT, CSV), Conversion.TEXT),
 }
 
 
-OFFICE = frozenset(media_type for media_type, way in _WAYS.items() if way is Way.OFFICE)
+OFFICE = frozenset(
+    media_type for media_type, way in _CONVERSIONS.items() if way is Conversion.OFFICE
+)
 
 
-def way_of(media_type: str) -> Way:
+def get_conversion(media_type: str) -> Conversion:
     """Return how a media type is converted to PDF; NONE gives a placeholder page."""
-    return _WAYS.get(media_type, Way.NONE)
+    return _CONVERSIONS.get(media_type, Conversion.NONE)
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,37 +105,37 @@ class Contents:
 
     def fingerprint(self) -> str:
         """Return a SHA-256 of everything in the packet, to detect that one is out of date."""
-        told = json.dumps(astuple(self), ensure_ascii=False, default=str)
-        return hashlib.sha256(told.encode()).hexdigest()
+        serialized = json.dumps(astuple(self), ensure_ascii=False, default=str)
+        return hashlib.sha256(serialized.encode()).hexdigest()
 
 
 @dataclass(frozen=True, slots=True)
-class Mark:
+class Bookmark:
     """A bookmark: its title, its page counted from 1, and its children."""
 
     title: str
     page: int
-    children: tuple[Mark, ...] = ()
+    children: tuple[Bookmark, ...] = ()
 
 
-def marks(
+def build_bookmarks(
     contents: Contents,
     *,
     summons_page: int,
     item_pages: Sequence[int],
     paper_pages: Sequence[int],
-) -> tuple[Mark, ...]:
+) -> tuple[Bookmark, ...]:
     """Return the bookmarks: contents, summons, every item with its annexes.
 
     ``item_pages`` has the page of each chapter in the summons, ``paper_pages`` the first page of
     each annex in the order of ``contents.papers``; pages are counted from 1.
     """
-    first_of = iter(paper_pages)
-    found = [Mark("Innehåll", 1), Mark("Kallelse", summons_page)]
+    annex_pages = iter(paper_pages)
+    bookmarks = [Bookmark("Innehåll", 1), Bookmark("Kallelse", summons_page)]
     for chapter, page in zip(contents.chapters, item_pages, strict=True):
-        papers = tuple(Mark(paper.name, next(first_of)) for paper in chapter.papers)
-        found.append(Mark(chapter.name, page, papers))
-    return tuple(found)
+        papers = tuple(Bookmark(paper.name, next(annex_pages)) for paper in chapter.papers)
+        bookmarks.append(Bookmark(chapter.name, page, papers))
+    return tuple(bookmarks)
 
 
 def first_pages(start: int, lengths: Sequence[int]) -> list[int]:
@@ -141,7 +143,7 @@ def first_pages(start: int, lengths: Sequence[int]) -> list[int]:
     return list(accumulate(lengths, initial=start))[:-1]
 
 
-def progress_words(done: int, total: int) -> str:
+def format_progress(done: int, total: int) -> str:
     """Return "7 av 61 handlingar"."""
     return f"{done} av {total} handlingar"
 

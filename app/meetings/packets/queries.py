@@ -13,7 +13,7 @@ from app.meetings.agenda.models import Annex, Meeting
 from app.meetings.packets.models import Packet, PdfCopy
 
 
-def newest(
+def find_newest_packet(
     session: Session,
     meeting_id: int,
     *,
@@ -21,18 +21,18 @@ def newest(
     states: Collection[JobState] = tuple(JobState),
 ) -> Packet | None:
     """Return the most recently requested packet in any of the states, with its file."""
-    wanted = select(Packet).where(Packet.meeting_id == meeting_id, Packet.state.in_(states))
+    statement = select(Packet).where(Packet.meeting_id == meeting_id, Packet.state.in_(states))
     if not drafts:
-        wanted = wanted.where(Packet.of_draft.is_(False))
-    last = wanted.order_by(Packet.id.desc()).limit(1)
-    return session.scalar(last.options(joinedload(Packet.file_version)))
+        statement = statement.where(Packet.of_draft.is_(False))
+    newest_first = statement.order_by(Packet.id.desc()).limit(1)
+    return session.scalar(newest_first.options(joinedload(Packet.file_version)))
 
 
-def not_copied(
-    session: Session, media_types: Collection[str], but: Collection[str], today: date
+def find_unconverted_annex(
+    session: Session, media_types: Collection[str], skipped_sha256s: Collection[str], today: date
 ) -> FileVersion | None:
     """Return an office annex of a current summons that has no PDF copy yet, or None."""
-    copied = select(PdfCopy.source_sha256)
+    converted = select(PdfCopy.source_sha256)
     return session.scalar(
         select(FileVersion)
         .join(Annex, Annex.file_version_id == FileVersion.id)
@@ -41,14 +41,14 @@ def not_copied(
             Meeting.state.in_((MeetingState.SUMMONED, MeetingState.IN_SESSION)),
             Meeting.held_on >= today,
             FileVersion.media_type.in_(media_types),
-            FileVersion.sha256.not_in(copied),
-            FileVersion.sha256.not_in(but),
+            FileVersion.sha256.not_in(converted),
+            FileVersion.sha256.not_in(skipped_sha256s),
         )
         .order_by(Meeting.held_on, Annex.number, FileVersion.id)
         .limit(1)
     )
 
 
-def copy_of(session: Session, sha256: str) -> str | None:
+def find_pdf_copy_sha256(session: Session, sha256: str) -> str | None:
     """Return the SHA-256 of an office file's PDF copy, or None."""
     return session.scalar(select(PdfCopy.pdf_sha256).where(PdfCopy.source_sha256 == sha256))

@@ -34,9 +34,9 @@ pages = Blueprint("packets", __name__, url_prefix="/sammantraden")
 _PACKET = "/<day:day>/handlingspaket"
 
 
-def _meeting(day: date) -> Meeting:
+def _get_readable_meeting(day: date) -> Meeting:
     """Return the day's meeting if the user may read its papers; a draft gives 404 (O5)."""
-    meeting = agenda_queries.meeting_on(db.session(), day)
+    meeting = agenda_queries.get_meeting_on(db.session(), day)
     authorize(READ_MEETINGS, meeting)
     if not require_actor().may(READ_PACKETS, meeting):
         raise NotFound
@@ -47,78 +47,92 @@ def _meeting(day: date) -> Meeting:
 @requires(READ_PACKETS)
 def packet(day: date) -> ViewResponse:
     """Show the packet's progress, and its download link when it is done."""
-    return _page(_meeting(day))
+    return _render_packet_page(_get_readable_meeting(day))
 
 
-def _page(meeting: Meeting, refusal: str = "") -> ViewResponse:
+def _render_packet_page(meeting: Meeting, error_message: str = "") -> ViewResponse:
     session = db.session()
-    office = require_actor().may(MAKE_PACKETS, meeting)
-    last = queries.newest(session, meeting.id, drafts=office)
-    done = queries.newest(session, meeting.id, drafts=office, states={JobState.DONE})
-    contents = services.contents_of(session, meeting)
+    may_make = require_actor().may(MAKE_PACKETS, meeting)
+    newest_packet = queries.find_newest_packet(session, meeting.id, drafts=may_make)
+    finished_packet = queries.find_newest_packet(
+        session, meeting.id, drafts=may_make, states={JobState.DONE}
+    )
+    contents = services.build_contents(session, meeting)
     page = render_template(
         "meetings/packets/packet.html",
         meeting=meeting,
-        office=office,
+        office=may_make,
         papers=1 + len(contents.papers),
-        last=last,
-        under_way=last is not None and last.state in ACTIVE_JOB_STATES,
-        failed=last if last is not None and last.state is JobState.FAILED else None,
-        done=done,
-        size=format_size(done.file_version.size) if done and done.file_version else "",
-        old=done is not None and done.fingerprint != contents.fingerprint(),
-        refusal=refusal,
+        last=newest_packet,
+        under_way=newest_packet is not None and newest_packet.state in ACTIVE_JOB_STATES,
+        failed=newest_packet
+        if newest_packet is not None and newest_packet.state is JobState.FAILED
+        else None,
+        done=finished_packet,
+        size=format_size(finished_packet.file_version.size)
+        if finished_packet and finished_packet.file_version
+        else "",
+        old=finished_packet is not None and finished_packet.fingerprint != contents.fingerprint(),
+        refusal=error_message,
     )
-    return page, 422 if refusal else 200
+    return page, 422 if error_message else 200
 
 
 @pages.post(_PACKET)
 @requires(MAKE_PACKETS)
 def make(day: date) -> ViewResponse:
     """Request the packet; if one is already being built, show that one instead."""
-    meeting = _meeting(day)
+    meeting = _get_readable_meeting(day)
     authorize(MAKE_PACKETS, meeting)
     try:
         with db.transaction() as session:
-            services.ask(session, actor=require_actor(), meeting=meeting)
+            services.request_packet(session, actor=require_actor(), meeting=meeting)
     except DomainError as error:
-        return _page(meeting, format_error(error))
-    words = "Handlingspaketet är beställt. Du kan lämna sidan medan det skapas."
-    return flash_and_redirect(words, "packets.packet", day=day)
+        return _render_packet_page(meeting, format_error(error))
+    message = "Handlingspaketet är beställt. Du kan lämna sidan medan det skapas."
+    return flash_and_redirect(message, "packets.packet", day=day)
 
 
 @pages.get(f"{_PACKET}.pdf")
 @requires(READ_PACKETS)
 def packet_file(day: date) -> ViewResponse:
     """Download the newest finished packet, streamed since it may be large."""
-    meeting = _meeting(day)
+    meeting = _get_readable_meeting(day)
     drafts = require_actor().may(MAKE_PACKETS, meeting)
-    found = queries.newest(db.session(), meeting.id, drafts=drafts, states={JobState.DONE})
-    return stream_stored(db.or_404(found.file_version if found else None))
+    finished_packet = queries.find_newest_packet(
+        db.session(), meeting.id, drafts=drafts, states={JobState.DONE}
+    )
+    return stream_stored(db.or_404(finished_packet.file_version if finished_packet else None))
 
 
-def packet_panel(session: Session, meeting: Meeting, actor: Actor) -> PaperPanel | None:
+def build_packet_panel(session: Session, meeting: Meeting, actor: Actor) -> PaperPanel | None:
     """Build the summons page's panel on the packet; None if there is nothing to show."""
-    office = actor.may(MAKE_PACKETS, meeting)
-    last = queries.newest(session, meeting.id, drafts=office)
-    if last is None and not office:
+    may_make = actor.may(MAKE_PACKETS, meeting)
+    newest_packet = queries.find_newest_packet(session, meeting.id, drafts=may_make)
+    if newest_packet is None and not may_make:
         return None
-    here = url_for("packets.packet", day=meeting.day)
-    if last is None:
-        return PaperPanel("Handlingspaket", (), "Skapa hela handlingspaketet som PDF", here)
-    old = last.fingerprint != services.contents_of(session, meeting).fingerprint()
-    return PaperPanel("Handlingspaket", (_link(last, here, old=old),))
+    packet_url = url_for("packets.packet", day=meeting.day)
+    if newest_packet is None:
+        return PaperPanel("Handlingspaket", (), "Skapa hela handlingspaketet som PDF", packet_url)
+    is_outdated = (
+        newest_packet.fingerprint != services.build_contents(session, meeting).fingerprint()
+    )
+    return PaperPanel(
+        "Handlingspaket", (_build_packet_link(newest_packet, packet_url, is_outdated=is_outdated),)
+    )
 
 
-def _link(last: Packet, href: str, *, old: bool) -> PanelLink:
+def _build_packet_link(newest_packet: Packet, href: str, *, is_outdated: bool) -> PanelLink:
     """Build the link to the packet's page, with its progress or status."""
     text = "Hela handlingspaketet som PDF"
-    if last.state in ACTIVE_JOB_STATES:
-        note = domain.progress_words(last.done_papers, last.total_papers)
+    if newest_packet.state in ACTIVE_JOB_STATES:
+        note = domain.format_progress(newest_packet.done_papers, newest_packet.total_papers)
         return PanelLink(text, href, note, "Skapas", "current")
-    if last.state is JobState.FAILED:
+    if newest_packet.state is JobState.FAILED:
         return PanelLink(text, href, "", "Kunde inte skapas", "late")
-    note = f"{last.pages} sidor, {ui.date_and_time(last.finished_at)}"
+    note = f"{newest_packet.pages} sidor, {ui.date_and_time(newest_packet.finished_at)}"
     return (
-        PanelLink(text, href, note, "Inaktuellt", "warning") if old else PanelLink(text, href, note)
+        PanelLink(text, href, note, "Inaktuellt", "warning")
+        if is_outdated
+        else PanelLink(text, href, note)
     )

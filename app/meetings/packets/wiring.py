@@ -13,19 +13,19 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     worker.long_jobs.subscribe(make_packets)
     worker.long_jobs.subscribe(copy_annexes)
-    by_link.packet_wanted.subscribe(services.for_letters)
+    by_link.packet_wanted.subscribe(services.on_packet_wanted)
 
 
 def make_packets() -> None:
     """Make the packet that has waited longest, if any waits."""
     # Only the worker draws and reads PDFs; the libraries take 40 MB that pages do without.
-    from app.meetings.packets.services.making import make_next  # noqa: PLC0415
+    from app.meetings.packets.services.making import build_next_packet  # noqa: PLC0415
 
-    make_next()
+    build_next_packet()
 
 
 def copy_annexes() -> None:
     """Make the next office file of a summons into PDF, if any lacks it."""
-    from app.meetings.packets.services.making import copy_next  # noqa: PLC0415 -- as above
+    from app.meetings.packets.services.making import convert_next_annex  # noqa: PLC0415 -- as above
 
-    copy_next()
+    convert_next_annex()

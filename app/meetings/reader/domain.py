@@ -18,8 +18,8 @@ _PARTS = {
     "proposal": "förslaget till beslut",
     "annexes": "bilagorna",
 }
-_UNUSED = timedelta(days=7)
-_LENGTH = 16  # of a digest: enough to tell two texts apart
+_BROWSER_EVICTION_TIME = timedelta(days=7)
+_DIGEST_LENGTH = 16  # of a digest: enough to tell two texts apart
 _to_json = json.JSONEncoder(ensure_ascii=False).encode
 
 
@@ -38,40 +38,50 @@ SIZE_WORDS = {
 }
 
 
-def digests(**parts: object) -> dict[str, str]:
+def compute_digests(**parts: object) -> dict[str, str]:
     """Return a digest of each part of an item."""
     return {part: _digest(value) for part, value in parts.items()}
 
 
 def _digest(value: object) -> str:
-    return sha256(_to_json(value).encode()).hexdigest()[:_LENGTH]
+    return sha256(_to_json(value).encode()).hexdigest()[:_DIGEST_LENGTH]
 
 
-def changes(before: Digests | None, now: Digests) -> dict[str, str]:
+def describe_changes_since_read(
+    read_digests: Digests | None, current_digests: Digests
+) -> dict[str, str]:
     """Describe by item id what is new or changed since last read; empty the first time.
 
     "Nytt sedan du läste", "Ändrat sedan du läste: bakgrunden och bilagorna".
     """
-    if before is None:
+    if read_digests is None:
         return {}
     return {
-        key: said for key, parts in now.items() if (said := _change_words(before.get(key), parts))
+        item_id: description
+        for item_id, parts in current_digests.items()
+        if (description := _describe_item_change(read_digests.get(item_id), parts))
     }
 
 
-def _change_words(before: Mapping[str, str] | None, now: Mapping[str, str]) -> str:
-    if before is None:
+def _describe_item_change(
+    read_parts: Mapping[str, str] | None, current_parts: Mapping[str, str]
+) -> str:
+    if read_parts is None:
         return "Nytt sedan du läste"
-    known = {**before, "text": now["text"]} if "background" in before else before
-    words = [word for part, word in _PARTS.items() if known.get(part) != now.get(part)]
-    return f"Ändrat sedan du läste: {join_words(words)}" if words else ""
+    comparable = (
+        {**read_parts, "text": current_parts["text"]} if "background" in read_parts else read_parts
+    )
+    changed_names = [
+        word for part, word in _PARTS.items() if comparable.get(part) != current_parts.get(part)
+    ]
+    return f"Ändrat sedan du läste: {join_words(changed_names)}" if changed_names else ""
 
 
-def kept_offline(last_day: date, today: date) -> bool:
+def may_keep_offline(last_day: date, today: date) -> bool:
     """Return whether the papers may be stored on the device: until the meeting's last day."""
     return today <= last_day
 
 
 def may_be_cleared(held_on: date, today: date) -> bool:
     """Return whether a browser may evict the papers before the meeting; Safari does in 7 days."""
-    return held_on - today >= _UNUSED
+    return held_on - today >= _BROWSER_EVICTION_TIME

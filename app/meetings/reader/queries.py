@@ -15,7 +15,7 @@ from app.kernel.database.db import Statement, prepared
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting
 from app.meetings.packets.models import PdfCopy
-from app.meetings.reader.domain import Digests, changes, digests
+from app.meetings.reader.domain import Digests, compute_digests, describe_changes_since_read
 from app.meetings.reader.models import PrivateNote, ReadMark
 
 
@@ -29,21 +29,23 @@ class NoteRow(NamedTuple):
     version: int
 
 
-def notes(session: Session, *, meeting_id: int, person_id: int) -> tuple[NoteRow, ...]:
+def list_notes(session: Session, *, meeting_id: int, person_id: int) -> tuple[NoteRow, ...]:
     """Return a person's own notes on a meeting, in the order they were begun."""
-    return tuple(db.fetch_all(session, NoteRow, _notes(meeting_id=meeting_id, person_id=person_id)))
+    return tuple(
+        db.fetch_all(session, NoteRow, _select_notes(meeting_id=meeting_id, person_id=person_id))
+    )
 
 
-def notes_by_item(
+def list_note_texts(
     session: Session, meeting_id: int, person_id: int
 ) -> list[tuple[int | None, str]]:
     """Return a person's own notes on a meeting, as (the agenda item's id, the text)."""
-    found = notes(session, meeting_id=meeting_id, person_id=person_id)
-    return [(note.item_id, note.text) for note in found]
+    note_rows = list_notes(session, meeting_id=meeting_id, person_id=person_id)
+    return [(note.item_id, note.text) for note in note_rows]
 
 
 @prepared
-def _notes(*, meeting_id: int, person_id: int) -> Statement:
+def _select_notes(*, meeting_id: int, person_id: int) -> Statement:
     return (
         select(
             PrivateNote.agenda_item_id.label("item_id"),
@@ -60,22 +62,22 @@ def _notes(*, meeting_id: int, person_id: int) -> Statement:
     )
 
 
-def shown(items: tuple[agenda_queries.ItemRow, ...]) -> Digests:
+def compute_item_digests(items: tuple[agenda_queries.ItemRow, ...]) -> Digests:
     """Return the digests of each item's parts by item id, for detecting later changes."""
-    return {str(item.id): _digests(item) for item in items}
+    return {str(item.id): _digest_item(item) for item in items}
 
 
-def _digests(item: agenda_queries.ItemRow) -> Mapping[str, str]:
-    return digests(
+def _digest_item(item: agenda_queries.ItemRow) -> Mapping[str, str]:
+    return compute_digests(
         heading=item.heading,
         presenter=item.presenter,
         text=item.blocks,
         proposal=item.clauses,
-        annexes=[(paper.title, paper.sha256) for paper in item.annexes],
+        annexes=[(annex.title, annex.sha256) for annex in item.annexes],
     )
 
 
-class ReadSoFar(NamedTuple):
+class ReadingStatus(NamedTuple):
     """When a person last read the papers, what has changed since, and their note count."""
 
     read_at: datetime | None
@@ -84,17 +86,19 @@ class ReadSoFar(NamedTuple):
     agenda: tuple[tuple[int, str], ...] = ()  # id and label of each item
 
 
-def standing(session: Session, meeting: Meeting, person_id: int) -> ReadSoFar:
+def get_reading_status(session: Session, meeting: Meeting, person_id: int) -> ReadingStatus:
     """Return how far a person has come with the papers of a meeting."""
-    own = {"meeting_id": meeting.id, "person_id": person_id}
-    mark = read_mark(session, **own)
+    owner_filter = {"meeting_id": meeting.id, "person_id": person_id}
+    mark = find_read_mark(session, **owner_filter)
     if mark is None:
-        return ReadSoFar(None, (), 0)
-    items = agenda_queries.papers(session, meeting, written=False).items
-    found = changes(mark.digests, shown(items))
-    changed = tuple(f"{one.label}. {one.heading}" for one in items if str(one.id) in found)
-    agenda = tuple((one.id, one.label) for one in items)
-    return ReadSoFar(mark.read_at, changed, len(notes(session, **own)), agenda)
+        return ReadingStatus(None, (), 0)
+    items = agenda_queries.load_papers(session, meeting, as_draft=False).items
+    changes_by_id = describe_changes_since_read(mark.digests, compute_item_digests(items))
+    changed = tuple(
+        f"{item.label}. {item.heading}" for item in items if str(item.id) in changes_by_id
+    )
+    agenda = tuple((item.id, item.label) for item in items)
+    return ReadingStatus(mark.read_at, changed, len(list_notes(session, **owner_filter)), agenda)
 
 
 class MarkRow(NamedTuple):
@@ -104,22 +108,24 @@ class MarkRow(NamedTuple):
     digests: dict[str, dict[str, str]]
 
 
-def read_mark(session: Session, *, meeting_id: int, person_id: int) -> MarkRow | None:
+def find_read_mark(session: Session, *, meeting_id: int, person_id: int) -> MarkRow | None:
     """Return what a person has read of a meeting, or None before the first time."""
-    return db.fetch_first(session, MarkRow, _mark(meeting_id=meeting_id, person_id=person_id))
+    return db.fetch_first(
+        session, MarkRow, _select_read_mark(meeting_id=meeting_id, person_id=person_id)
+    )
 
 
 @prepared
-def _mark(*, meeting_id: int, person_id: int) -> Statement:
+def _select_read_mark(*, meeting_id: int, person_id: int) -> Statement:
     return select(ReadMark.read_at, ReadMark.digests).where(
         ReadMark.meeting_id == meeting_id, ReadMark.person_id == person_id
     )
 
 
 @prepared
-def _copies(*, meeting_id: int) -> Statement:
+def _select_pdf_copies(*, meeting_id: int) -> Statement:
     annexes = select(Annex.file_version_id).where(Annex.meeting_id == meeting_id)
-    sent = (
+    sent_files = (
         select(RecordFile.file_version_id)
         .join(Record, Record.id == RecordFile.record_id)
         .join(Meeting, Meeting.case_id == Record.case_id)
@@ -128,22 +134,24 @@ def _copies(*, meeting_id: int) -> Statement:
     return (
         select(PdfCopy.source_sha256, PdfCopy.pdf_sha256)
         .join(FileVersion, FileVersion.sha256 == PdfCopy.source_sha256)
-        .where(or_(FileVersion.id.in_(annexes), FileVersion.id.in_(sent)))
+        .where(or_(FileVersion.id.in_(annexes), FileVersion.id.in_(sent_files)))
     )
 
 
-def readable_as_pdf(session: Session, meeting_id: int) -> dict[str, str]:
+def map_pdf_copies(session: Session, meeting_id: int) -> dict[str, str]:
     """Map the SHA-256 of each of the meeting's office files to that of its PDF copy."""
-    rows = db.fetch_rows(session, _copies(meeting_id=meeting_id))
+    rows = db.fetch_rows(session, _select_pdf_copies(meeting_id=meeting_id))
     return {row.source_sha256: row.pdf_sha256 for row in rows}
 
 
-def note(session: Session, **own: object) -> PrivateNote | None:
+def find_note(session: Session, **filters: object) -> PrivateNote | None:
     """Return the first PrivateNote that matches the filters, or None."""
-    return session.scalar(select(PrivateNote).filter_by(**own).order_by(PrivateNote.id).limit(1))
+    return session.scalar(
+        select(PrivateNote).filter_by(**filters).order_by(PrivateNote.id).limit(1)
+    )
 
 
-def heading_of(session: Session, *, meeting_id: int, item_id: int) -> str | None:
+def find_item_heading(session: Session, *, meeting_id: int, item_id: int) -> str | None:
     """Return the heading of an item of this very meeting, or None when it is not there."""
     return session.scalar(
         select(AgendaItem.heading).where(

@@ -56,109 +56,116 @@ def worker(day: date) -> ViewResponse:
 
     It is the same for everybody and holds no personal data; its scope is only this page.
     """
-    agenda_queries.meeting_on(db.session(), day)
-    return _script("papers-worker.js", scope=url_for("reading.papers", day=day))
+    agenda_queries.get_meeting_on(db.session(), day)
+    return _serve_worker_script("papers-worker.js", scope=url_for("reading.papers", day=day))
 
 
 @pages.get("/utan-nat.js")
 @requires(PUBLIC)
 def way_in() -> ViewResponse:
     """Serve the service worker that leads from any page to stored papers when offline."""
-    return _script("way-in-worker.js", scope=f"{request.script_root}/")
+    return _serve_worker_script("way-in-worker.js", scope=f"{request.script_root}/")
 
 
-def _script(name: str, *, scope: str) -> Response:
+def _serve_worker_script(name: str, *, scope: str) -> Response:
     script = (ROOT / "static" / "js" / name).read_bytes()
-    answer = Response(script, content_type="text/javascript; charset=utf-8")
-    answer.headers["Service-Worker-Allowed"] = scope
-    return answer
+    response = Response(script, content_type="text/javascript; charset=utf-8")
+    response.headers["Service-Worker-Allowed"] = scope
+    return response
 
 
 log = logging.getLogger(__name__)
 _PAPERS = "/<day:day>/las-handlingar"
 _SIZE_COOKIE = "klubba-text"
-_YEAR = 365 * 24 * 3600
-_MEASURED = 2048  # files whose pages are known
-_DRAWN = 256  # pages, some 50 to 100 kB each
+_YEAR_SECONDS = 365 * 24 * 3600
+_PAGE_SIZES_CACHE_SIZE = 2048  # files whose pages are known
+_PAGE_IMAGE_CACHE_SIZE = 256  # pages, some 50 to 100 kB each
 _IMAGES = frozenset({PNG, JPEG})
 # the browser shows these itself, without running anything
-_SHOWN = frozenset({PDF, TXT, CSV}) | _IMAGES
+_INLINE_TYPES = frozenset({PDF, TXT, CSV}) | _IMAGES
 
 
-def _meeting(day: date) -> Meeting:
+def _get_readable_meeting(day: date) -> Meeting:
     """Return the meeting of a day; 404 for those who may not read its agenda (rule O5)."""
-    found = agenda_queries.meeting_on(db.session(), day)
-    authorize(READ_MEETINGS, found)
-    if not READ_AGENDA.allows(current_actor(), found):
+    meeting = agenda_queries.get_meeting_on(db.session(), day)
+    authorize(READ_MEETINGS, meeting)
+    if not READ_AGENDA.allows(current_actor(), meeting):
         raise NotFound
-    return found
+    return meeting
 
 
-def _read(session: Session, meeting: Meeting) -> agenda_queries.Papers:
+def _load_papers_for_user(session: Session, meeting: Meeting) -> agenda_queries.Papers:
     """Load the papers for the current user: the draft for the office, else as sent."""
-    return agenda_queries.papers(
-        session, meeting, written=require_actor().may(PLAN_MEETINGS, meeting)
+    return agenda_queries.load_papers(
+        session, meeting, as_draft=require_actor().may(PLAN_MEETINGS, meeting)
     )
 
 
-def _annex(meeting: Meeting, number: int) -> agenda_queries.AnnexRow:
-    office = require_actor().may(PLAN_MEETINGS, meeting)
-    return agenda_queries.annex_read(db.session(), meeting, number, written=office)
+def _get_annex_for_user(meeting: Meeting, number: int) -> agenda_queries.AnnexRow:
+    may_plan = require_actor().may(PLAN_MEETINGS, meeting)
+    return agenda_queries.get_annex_for_reader(db.session(), meeting, number, as_draft=may_plan)
 
 
 @pages.get(_PAPERS)
 @requires(READ_AGENDA)
 def papers(day: date) -> ViewResponse:
     """Show everything about one meeting on one page, with what is new and one's own notes."""
-    meeting, actor, session = _meeting(day), require_actor(), db.session()
-    read = _read(session, meeting)
-    items = read.items
-    own = {"meeting_id": meeting.id, "person_id": actor.person_id}
-    mark, shown = queries.read_mark(session, **own), queries.shown(items)
-    changed = domain.changes(mark.digests if mark else None, shown)
+    meeting, actor, session = _get_readable_meeting(day), require_actor(), db.session()
+    meeting_papers = _load_papers_for_user(session, meeting)
+    items = meeting_papers.items
+    owner_filter = {"meeting_id": meeting.id, "person_id": actor.person_id}
+    mark, item_digests = (
+        queries.find_read_mark(session, **owner_filter),
+        queries.compute_item_digests(items),
+    )
+    changed = domain.describe_changes_since_read(mark.digests if mark else None, item_digests)
     if mark is None and items:
-        _first_time(meeting, shown)
+        _mark_first_read(meeting, item_digests)
     if mark is None or changed:
-        _opened(meeting)
-    notes = _at_their_items(queries.notes(session, **own), items)
-    copies = queries.readable_as_pdf(session, meeting.id)
-    here = url_for("reading.papers", day=meeting.day)
+        _record_summons_opened(meeting)
+    notes = _reattach_orphan_notes(queries.list_notes(session, **owner_filter), items)
+    copies = queries.map_pdf_copies(session, meeting.id)
+    page_url = url_for("reading.papers", day=meeting.day)
     page = render_template(
         "meetings/reader/papers.html",
         meeting=meeting,
-        time=read.time,
-        address=here,
+        time=meeting_papers.time,
+        address=page_url,
         items=items,
         kinds=KIND_WORDS,
-        news=_news(read, meeting, changed),
+        news=_map_change_labels(meeting_papers, meeting, changed),
         register=actor.may(READ_REGISTER),
         notes={note.item_id: note for note in notes},
-        annexes={item.id: _papers(item.annexes, here, copies) for item in items},
-        shown=_SHOWN,
+        annexes={item.id: _build_annex_rows(item.annexes, page_url, copies) for item in items},
+        shown=_INLINE_TYPES,
         images=_IMAGES,
         changed=[item for item in items if str(item.id) in changed],
         read_at=mark.read_at if mark else None,
         left=[note for note in notes if note.item_id is None],
-        loose=_papers((one for one in read.annexes if one.item_id is None), here, copies),
-        size=_size(),
+        loose=_build_annex_rows(
+            (annex for annex in meeting_papers.annexes if annex.item_id is None), page_url, copies
+        ),
+        size=_get_text_size(),
         sizes=domain.SIZE_WORDS,
         last_day=meeting.hours.last_day,
-        offline=domain.kept_offline(meeting.hours.last_day, clock.today())
+        offline=domain.may_keep_offline(meeting.hours.last_day, clock.today())
         and meeting.state is not MeetingState.CANCELLED,
         far_off=domain.may_be_cleared(meeting.held_on, clock.today()),
     )
-    answer = make_response(page)
-    answer.headers["X-Reader"] = str(actor.user_id)
-    return answer
+    response = make_response(page)
+    response.headers["X-Reader"] = str(actor.user_id)
+    return response
 
 
-def _news(
-    read: agenda_queries.Papers, meeting: Meeting, changed: Mapping[str, str]
+def _map_change_labels(
+    meeting_papers: agenda_queries.Papers, meeting: Meeting, changed: Mapping[str, str]
 ) -> Mapping[str, str]:
     """Return a change label by item id; the office also sees changes since the summons."""
-    if read.sent is not None:
+    if meeting_papers.sent is not None:
         return changed
-    marks = agenda_services.since_sent(db.session(), meeting, read.items).marks
+    marks = agenda_services.compute_changes_since_summons(
+        db.session(), meeting, meeting_papers.items
+    ).marks
     return {str(item_id): mark for item_id, mark in marks.items()} | dict(changed)
 
 
@@ -174,90 +181,99 @@ class ListedPaper(NamedTuple):
     pages: page_images.PageSizes
 
 
-def _papers(
-    annexes: Iterable[agenda_queries.AnnexRow], here: str, copies: Mapping[str, str]
+def _build_annex_rows(
+    annexes: Iterable[agenda_queries.AnnexRow], page_url: str, copies: Mapping[str, str]
 ) -> list[ListedPaper]:
     """Build a display row for each annex, with its page sizes if it can be rendered."""
     return [
         ListedPaper(
-            one,
-            f"{one.number}, {one.title}",
-            f"{here}/bilaga/{one.number}",
-            f"?v={one.sha256[:12]}",
-            one.filename.rpartition(".")[2].upper(),
-            one.sha256 in copies,
-            _pages(one, copies),
+            annex,
+            f"{annex.number}, {annex.title}",
+            f"{page_url}/bilaga/{annex.number}",
+            f"?v={annex.sha256[:12]}",
+            annex.filename.rpartition(".")[2].upper(),
+            annex.sha256 in copies,
+            _get_annex_page_sizes(annex, copies),
         )
-        for one in annexes
+        for annex in annexes
     ]
 
 
-def _pages(annex: agenda_queries.AnnexRow, copies: Mapping[str, str]) -> page_images.PageSizes:
-    pdf = annex.sha256 if annex.media_type == PDF else copies.get(annex.sha256)
+def _get_annex_page_sizes(
+    annex: agenda_queries.AnnexRow, copies: Mapping[str, str]
+) -> page_images.PageSizes:
+    pdf_sha256 = annex.sha256 if annex.media_type == PDF else copies.get(annex.sha256)
     try:
-        return _sizes(pdf) if pdf else ()
+        return _load_page_sizes(pdf_sha256) if pdf_sha256 else ()
     except (OSError, ValueError):  # the file is gone or broken, which its own link tells
         return ()
 
 
-@lru_cache(maxsize=_MEASURED)
-def _sizes(pdf: str) -> page_images.PageSizes:
-    return page_images.get_page_sizes(get_storage().get(pdf))
+@lru_cache(maxsize=_PAGE_SIZES_CACHE_SIZE)
+def _load_page_sizes(pdf_sha256: str) -> page_images.PageSizes:
+    return page_images.get_page_sizes(get_storage().get(pdf_sha256))
 
 
-@lru_cache(maxsize=_DRAWN)
-def _picture(pdf: str, number: int) -> bytes | None:
-    return page_images.render_page(get_storage().get(pdf), number)
+@lru_cache(maxsize=_PAGE_IMAGE_CACHE_SIZE)
+def _render_page_image(pdf_sha256: str, number: int) -> bytes | None:
+    return page_images.render_page(get_storage().get(pdf_sha256), number)
 
 
-def _at_their_items(
+def _reattach_orphan_notes(
     notes: Iterable[NoteRow], items: Iterable[agenda_queries.ItemRow]
 ) -> list[NoteRow]:
     """Match notes on removed items, by heading, to the items that the summons still has."""
-    kept = list(notes)
-    taken = {note.item_id for note in kept}
-    free = {item.heading: item.id for item in items if item.id not in taken}
+    note_rows = list(notes)
+    noted_item_ids = {note.item_id for note in note_rows}
+    ids_by_heading = {item.heading: item.id for item in items if item.id not in noted_item_ids}
     return [
-        note._replace(item_id=free.pop(note.heading))
-        if note.item_id is None and note.heading in free
+        note._replace(item_id=ids_by_heading.pop(note.heading))
+        if note.item_id is None and note.heading in ids_by_heading
         else note
-        for note in kept
+        for note in note_rows
     ]
 
 
-def _first_time(meeting: Meeting, shown: domain.Digests) -> None:
+def _mark_first_read(meeting: Meeting, item_digests: domain.Digests) -> None:
     """Mark the papers as read on the first visit, so that later visits show changes."""
     try:
-        with db.new_transaction() as own:
-            services.mark_read(own, actor=require_actor(), meeting=meeting, shown=shown)
+        with db.new_transaction() as session:
+            services.mark_read(
+                session, actor=require_actor(), meeting=meeting, item_digests=item_digests
+            )
     except (IntegrityError, OperationalError):
         # Another tab was first, or the database is busy: no reason to keep anybody from reading.
         log.warning("Det gick inte att notera vad som har lästs.")
 
 
-def _opened(meeting: Meeting) -> None:
+def _record_summons_opened(meeting: Meeting) -> None:
     """Record that the user has opened the newest summons, so that no reminder is sent."""
     session = db.session()
-    sent = agenda_queries.last_document(session, meeting.id)
-    if sent is not None:
-        summoning.remember_opening(session, summons_id=sent.id, person_id=require_actor().person_id)
+    summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
+    if summons is not None:
+        summoning.record_opening_separately(
+            session, summons_id=summons.id, person_id=require_actor().person_id
+        )
 
 
-def _size() -> domain.TextSize:
+def _get_text_size() -> domain.TextSize:
     """Return the text size that this device has chosen."""
-    kept = request.cookies.get(_SIZE_COOKIE, "")
-    return domain.TextSize(kept) if kept in set(domain.TextSize) else domain.TextSize.ORDINARY
+    cookie = request.cookies.get(_SIZE_COOKIE, "")
+    return domain.TextSize(cookie) if cookie in set(domain.TextSize) else domain.TextSize.ORDINARY
 
 
 @pages.post(_PAPERS)
 @requires(READ_AGENDA)
 def mark_read(day: date) -> ViewResponse:
     """Mark the papers as read, which clears the labels on changed items."""
-    meeting = _meeting(day)
+    meeting = _get_readable_meeting(day)
     with db.transaction() as session:
-        items = _read(session, meeting).items
+        items = _load_papers_for_user(session, meeting).items
         services.mark_read(
-            session, actor=require_actor(), meeting=meeting, shown=queries.shown(items)
+            session,
+            actor=require_actor(),
+            meeting=meeting,
+            item_digests=queries.compute_item_digests(items),
         )
     return web.flash_and_redirect("Allt är markerat som läst.", "reading.papers", day=day)
 
@@ -266,20 +282,25 @@ def mark_read(day: date) -> ViewResponse:
 @requires(READ_AGENDA)
 def text_size(day: date) -> ViewResponse:
     """Store the chosen text size in a cookie on this device."""
-    wanted = request.form.get("size", "")
-    answer = make_response(web.redirect_to("reading.papers", day=day))
-    if wanted in set(domain.TextSize):
-        answer.set_cookie(
-            _SIZE_COOKIE, wanted, max_age=_YEAR, samesite="Lax", secure=request.is_secure, path="/"
+    size = request.form.get("size", "")
+    response = make_response(web.redirect_to("reading.papers", day=day))
+    if size in set(domain.TextSize):
+        response.set_cookie(
+            _SIZE_COOKIE,
+            size,
+            max_age=_YEAR_SECONDS,
+            samesite="Lax",
+            secure=request.is_secure,
+            path="/",
         )
-    return answer
+    return response
 
 
 @pages.post(f"{_PAPERS}/anteckning/<int:item_id>")
 @requires(READ_AGENDA)
 def note(day: date, item_id: int) -> ViewResponse:
     """Save the user's private note on an item; an autosave gets the new version number."""
-    meeting, form = _meeting(day), NoteForm()
+    meeting, form = _get_readable_meeting(day), NoteForm()
     if not form.validate_on_submit():
         if web.wants_json():
             return web.autosave_failed(form)
@@ -291,7 +312,7 @@ def note(day: date, item_id: int) -> ViewResponse:
             meeting=meeting,
             item_id=item_id,
             **form.service_kwargs,
-            sent={item.id: item.heading for item in _read(session, meeting).items},
+            sent={item.id: item.heading for item in _load_papers_for_user(session, meeting).items},
         )
     if web.wants_json():
         return web.autosave_ok(form, version=version)
@@ -305,38 +326,48 @@ def note(day: date, item_id: int) -> ViewResponse:
 @requires(READ_AGENDA)
 def paper(day: date, number: int) -> ViewResponse:
     """Serve an annex inline if the browser can show it, else as a download."""
-    found = _annex(_meeting(day), number)
-    content = files.read_content(found)
-    kind = found.media_type
-    if kind in {TXT, CSV}:  # a table of values is read as text
-        kind = f"{TXT}; charset={_encoding(content)}"
-    answer = web.download(content, filename=found.filename, media_type=kind)
-    return web.show_inline(answer) if found.media_type in _SHOWN else answer
+    annex = _get_annex_for_user(_get_readable_meeting(day), number)
+    content = files.read_content(annex)
+    media_type = annex.media_type
+    if media_type in {TXT, CSV}:  # a table of values is read as text
+        media_type = f"{TXT}; charset={_detect_encoding(content)}"
+    response = web.download(content, filename=annex.filename, media_type=media_type)
+    return web.show_inline(response) if annex.media_type in _INLINE_TYPES else response
 
 
 @pages.get(f"{_PAPERS}/bilaga/<int:number>/pdf")
 @requires(READ_AGENDA)
 def paper_as_pdf(day: date, number: int) -> ViewResponse:
     """Serve the PDF copy of an office annex inline."""
-    found = _annex(_meeting(day), number)
-    copy = db.or_404(packets.copy_of(db.session(), found.sha256))
-    name = f"{found.filename.rpartition('.')[0]}.pdf"
-    return web.show_inline(web.download(get_storage().get(copy), filename=name, media_type=PDF))
+    annex = _get_annex_for_user(_get_readable_meeting(day), number)
+    pdf_sha256 = db.or_404(packets.find_pdf_copy_sha256(db.session(), annex.sha256))
+    filename = f"{annex.filename.rpartition('.')[0]}.pdf"
+    return web.show_inline(
+        web.download(get_storage().get(pdf_sha256), filename=filename, media_type=PDF)
+    )
 
 
 @pages.get(f"{_PAPERS}/bilaga/<int:number>/sida/<int:page>.webp")
 @requires(READ_AGENDA)
 def paper_page(day: date, number: int, page: int) -> ViewResponse:
     """Serve one page of an annex as a WebP image."""
-    found = _annex(_meeting(day), number)
-    pdf = found.sha256 if found.media_type == PDF else packets.copy_of(db.session(), found.sha256)
-    drawn = db.or_404(_picture(pdf, page) if pdf and _sizes(pdf) else None)
-    answer = Response(drawn, content_type="image/webp")
-    answer.headers["Cache-Control"] = f"private, max-age={_YEAR}, immutable"
-    return answer
+    annex = _get_annex_for_user(_get_readable_meeting(day), number)
+    pdf_sha256 = (
+        annex.sha256
+        if annex.media_type == PDF
+        else packets.find_pdf_copy_sha256(db.session(), annex.sha256)
+    )
+    image = db.or_404(
+        _render_page_image(pdf_sha256, page)
+        if pdf_sha256 and _load_page_sizes(pdf_sha256)
+        else None
+    )
+    response = Response(image, content_type="image/webp")
+    response.headers["Cache-Control"] = f"private, max-age={_YEAR_SECONDS}, immutable"
+    return response
 
 
-def _encoding(content: bytes) -> str:
+def _detect_encoding(content: bytes) -> str:
     if content[:2] in {b"\xff\xfe", b"\xfe\xff"}:
         return "utf-16"
     try:

@@ -22,7 +22,7 @@ GONE = "Ärende som har utgått"
 _OTHER_DEVICE = "En annan av dina enheter"
 
 
-def mark_read(session: Session, *, actor: Actor, meeting: Meeting, shown: Digests) -> None:
+def mark_read(session: Session, *, actor: Actor, meeting: Meeting, item_digests: Digests) -> None:
     """Store the digests of what a person has read, so that later changes can be marked.
 
     Called when the person asks, and the first time that the papers are opened.
@@ -33,7 +33,7 @@ def mark_read(session: Session, *, actor: Actor, meeting: Meeting, shown: Digest
         row = ReadMark(**key)
         session.add(row)
     row.read_at = clock.now()
-    row.digests = {item: dict(parts) for item, parts in shown.items()}
+    row.digests = {item_id: dict(parts) for item_id, parts in item_digests.items()}
     session.flush()
 
 
@@ -59,12 +59,12 @@ def save_note(
     """
     text = text.strip()
     queries.lock_person(session, actor.person_id)
-    own = {"meeting_id": meeting.id, "person_id": actor.person_id}
-    row = queries.note(session, person_id=actor.person_id, agenda_item_id=item_id)
+    owner_filter = {"meeting_id": meeting.id, "person_id": actor.person_id}
+    row = queries.find_note(session, person_id=actor.person_id, agenda_item_id=item_id)
     if row is None and item_id in sent:
-        row = queries.note(session, **own, agenda_item_id=None, heading=sent[item_id])
+        row = queries.find_note(session, **owner_filter, agenda_item_id=None, heading=sent[item_id])
     if row is None:
-        return _begin(session, own, item_id, text, sent.get(item_id))
+        return _create_note(session, owner_filter, item_id, text, sent.get(item_id))
     if row.text == text:
         return row.version_id
     if row.version_id != version:
@@ -79,18 +79,26 @@ def save_note(
     return row.version_id
 
 
-def _begin(
-    session: Session, own: Mapping[str, int], item_id: int, text: str, sent: str | None
+def _create_note(
+    session: Session,
+    owner_filter: Mapping[str, int],
+    item_id: int,
+    text: str,
+    sent_heading: str | None,
 ) -> int:
-    written = queries.heading_of(session, meeting_id=own["meeting_id"], item_id=item_id)
-    heading = written if written is not None else sent
+    current_heading = queries.find_item_heading(
+        session, meeting_id=owner_filter["meeting_id"], item_id=item_id
+    )
+    heading = current_heading if current_heading is not None else sent_heading
     if not text:
         return 0
-    if heading is None and queries.note(session, **own, agenda_item_id=None, text=text):
+    if heading is None and queries.find_note(
+        session, **owner_filter, agenda_item_id=None, text=text
+    ):
         return 0
     row = PrivateNote(
-        **own,
-        agenda_item_id=item_id if written is not None else None,
+        **owner_filter,
+        agenda_item_id=item_id if current_heading is not None else None,
         heading=heading if heading is not None else GONE,
         text=text,
         written_at=clock.now(),

@@ -49,7 +49,7 @@ _FRONT_PARTS = {
     "paragrafspann": "Paragrafer",
     "underskrifter": "Underskrifter",
 }
-_BESIDE_TEXT = ("ersatter", "paragrafer")  # what a person's own line leaves out
+_EXTRA_PERSON_KEYS = ("ersatter", "paragrafer")  # what a person's own line leaves out
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,73 +87,88 @@ class WaitingSigner:
     frozen_at: datetime | None = None
 
 
-def parts_of(data: Data) -> dict[int, Data]:
+def map_parts_by_place(context: Data) -> dict[int, Data]:
     """Return the parts that can be commented on: the front page, and each § by its number."""
-    return {FRONT: data, **{one["tal"]: one for one in data.get("paragrafer", ())}}
+    return {
+        FRONT: context,
+        **{paragraph["tal"]: paragraph for paragraph in context.get("paragrafer", ())},
+    }
 
 
-def labels_of(data: Data) -> dict[int, str]:
+def map_labels_by_place(context: Data) -> dict[int, str]:
     """Return the label of the front page and of each §: "Första sidan", "§ 58"."""
-    return {FRONT: FRONT_WORDS, **{one["tal"]: one["nummer"] for one in data.get("paragrafer", ())}}
+    return {
+        FRONT: FRONT_WORDS,
+        **{paragraph["tal"]: paragraph["nummer"] for paragraph in context.get("paragrafer", ())},
+    }
 
 
-def texts(place: int, part: Data) -> dict[str, str]:
+def extract_texts(place: int, part: Data) -> dict[str, str]:
     """Return the text under each label of a §, or of the front page; what is empty is left out."""
-    names = _FRONT_PARTS if place == FRONT else _PARAGRAPH_PARTS
-    found = {label: _text(part.get(name)) for name, label in names.items()}
-    return {label: text for label, text in found.items() if text}
+    labels = _FRONT_PARTS if place == FRONT else _PARAGRAPH_PARTS
+    texts_by_label = {label: _to_readable_text(part.get(name)) for name, label in labels.items()}
+    return {label: text for label, text in texts_by_label.items() if text}
 
 
-def _text(value: Any) -> str:
+def _to_readable_text(node: Any) -> str:
     """Flatten a value of the frozen context to readable text, a line for each list item."""
-    if isinstance(value, str):
-        return value
-    if isinstance(value, Mapping):
-        return _of_mapping(value)
-    if isinstance(value, Sequence):
-        return "\n".join(filter(None, (_text(item) for item in value)))
+    if isinstance(node, str):
+        return node
+    if isinstance(node, Mapping):
+        return _mapping_to_text(node)
+    if isinstance(node, Sequence):
+        return "\n".join(filter(None, (_to_readable_text(element) for element in node)))
     return ""
 
 
-def _of_mapping(value: Mapping[str, Any]) -> str:
-    if "text" in value:
-        return ", ".join(filter(None, [value["text"], *(value.get(n, "") for n in _BESIDE_TEXT)]))
-    rows = any(isinstance(each, list) for each in value.values())
-    words = ("\n" if rows else ", ").join(filter(None, (_text(each) for each in value.values())))
-    number = value.get("nummer")  # of a point in a list
-    return f"{format_label(value)}{words}" if isinstance(number, int) else words
+def _mapping_to_text(node: Mapping[str, Any]) -> str:
+    if "text" in node:
+        return ", ".join(
+            filter(None, [node["text"], *(node.get(n, "") for n in _EXTRA_PERSON_KEYS)])
+        )
+    has_lists = any(isinstance(child, list) for child in node.values())
+    joined = ("\n" if has_lists else ", ").join(
+        filter(None, (_to_readable_text(child) for child in node.values()))
+    )
+    number = node.get("nummer")  # of a point in a list
+    return f"{format_label(node)}{joined}" if isinstance(number, int) else joined
 
 
-def fingerprints(data: Data) -> dict[str, str]:
+def compute_fingerprints(context: Data) -> dict[str, str]:
     """Return a short hash of each part's text, keyed by its place as a string (for JSON).
 
     Two parts with the same hash read the same.
     """
-    return {str(place): _mark(texts(place, part)) for place, part in parts_of(data).items()}
+    return {
+        str(place): _hash_texts(extract_texts(place, part))
+        for place, part in map_parts_by_place(context).items()
+    }
 
 
-def _mark(read: Mapping[str, str]) -> str:
-    return hashlib.sha256(json.dumps(read, sort_keys=True).encode()).hexdigest()[:16]
+def _hash_texts(texts_by_label: Mapping[str, str]) -> str:
+    return hashlib.sha256(json.dumps(texts_by_label, sort_keys=True).encode()).hexdigest()[:16]
 
 
-def changed_places(before: Fingerprints, data: Data) -> list[int]:
+def list_changed_places(before: Fingerprints, context: Data) -> list[int]:
     """Return the places whose text differs from the fingerprints taken when it was read."""
-    now = fingerprints(data)
-    return [int(place) for place, mark in now.items() if before.get(place) != mark]
+    current = compute_fingerprints(context)
+    return [
+        int(place) for place, fingerprint in current.items() if before.get(place) != fingerprint
+    ]
 
 
-def changed_words(before: Fingerprints, data: Data) -> str:
+def describe_changed_places(before: Fingerprints, context: Data) -> str:
     """Return "§ 58 och § 63 har ändrats sedan dess", or that nothing has."""
-    labels = labels_of(data)
-    found = [labels[place] for place in changed_places(before, data)]
-    if not found:
+    labels = map_labels_by_place(context)
+    changed_labels = [labels[place] for place in list_changed_places(before, context)]
+    if not changed_labels:
         return "inget har ändrats sedan dess"
-    return f"{join_words(found)} har ändrats sedan dess"
+    return f"{join_words(changed_labels)} har ändrats sedan dess"
 
 
-def differences(place: int, before: Data | None, after: Data) -> list[Difference]:
+def diff_part(place: int, before: Data | None, after: Data) -> list[Difference]:
     """Return the differences in a part, label by label; all of its text when it is new."""
-    old, new = texts(place, before or {}), texts(place, after)
+    old, new = extract_texts(place, before or {}), extract_texts(place, after)
     return [
         Difference(label, *diff_words(old.get(label, ""), new.get(label, "")))
         for label in dict.fromkeys([*new, *old])
@@ -161,7 +176,7 @@ def differences(place: int, before: Data | None, after: Data) -> list[Difference
     ]
 
 
-def reminder_day(dates: AttestationDates, today: date) -> date | None:
+def latest_reminder_day(dates: AttestationDates, today: date) -> date | None:
     """Return the latest scheduled reminder day up to today, or None (rule K7).
 
     Reminders go on the first reminder day, the day before the deadline, the deadline, and then once
@@ -176,14 +191,14 @@ def reminder_day(dates: AttestationDates, today: date) -> date | None:
     return max(day for day in planned if day <= today)
 
 
-def to_remind(signer: WaitingSigner, dates: AttestationDates, today: date) -> bool:
+def is_reminder_due(signer: WaitingSigner, dates: AttestationDates, today: date) -> bool:
     """Return whether a signer is due a reminder e-mail today; at most one a day (rule K7)."""
-    planned = reminder_day(dates, today)
-    if planned is None or not signer.email:
+    scheduled_day = latest_reminder_day(dates, today)
+    if scheduled_day is None or not signer.email:
         return False
     frozen_on = signer.frozen_at and signer.frozen_at.astimezone(STOCKHOLM).date()
-    written_on = signer.reminded_on or frozen_on  # freezing also sent an e-mail
-    return written_on is None or written_on < planned
+    last_emailed_on = signer.reminded_on or frozen_on  # freezing also sent an e-mail
+    return last_emailed_on is None or last_emailed_on < scheduled_day
 
 
 SENTENCES = {

@@ -14,7 +14,7 @@ class CommentForm(Form):
     place = HiddenField()
     text = LongTextField("Din kommentar", "Skriv en kommentar.", limit=5000)
 
-    def stand_at(self, place: int, label: str) -> CommentForm:
+    def bind_to_place(self, place: int, label: str) -> CommentForm:
         """Give the form ids and a label for one §, since a page has a form for each."""
         self.place.data = str(place)
         self.place.id, self.text.id = f"plats-{place}", f"kommentar-{place}"

@@ -19,7 +19,7 @@ from app.kernel.database.db import Base
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 
 
-def _signs(name: str, person: str = "person_id") -> ForeignKeyConstraint:
+def _signer_foreign_key(name: str, person: str = "person_id") -> ForeignKeyConstraint:
     """Build a foreign key that admits only signers of that exact version (rule ATT)."""
     return ForeignKeyConstraint(
         ["minutes_version_id", person],
@@ -33,7 +33,7 @@ class ReviewComment(Base):
 
     __tablename__ = "review_comment"
     __table_args__ = (
-        _signs("review_comment", "signer_id"),
+        _signer_foreign_key("review_comment", "signer_id"),
         CheckConstraint("text <> ''", name="says_something"),
         CheckConstraint(
             "(by_office AND signer_id IS NULL) OR "
@@ -94,7 +94,7 @@ class ReviewMark(Base):
 
     __tablename__ = "review_mark"
     __table_args__ = (
-        _signs("review_mark"),
+        _signer_foreign_key("review_mark"),
         UniqueConstraint("minutes_version_id", "person_id"),
     )
 
@@ -109,7 +109,7 @@ class ReviewRefusal(Base):
 
     __tablename__ = "review_refusal"
     __table_args__ = (
-        _signs("review_refusal"),
+        _signer_foreign_key("review_refusal"),
         UniqueConstraint("minutes_version_id"),
         CheckConstraint("reason <> ''", name="has_reason"),
     )
@@ -127,7 +127,7 @@ class ReviewReading(Base):
 
     __tablename__ = "review_reading"
     __table_args__ = (
-        _signs("review_reading"),
+        _signer_foreign_key("review_reading"),
         UniqueConstraint("minutes_version_id", "person_id"),
     )
 
@@ -143,7 +143,7 @@ class ReviewReminder(Base):
 
     __tablename__ = "review_reminder"
     __table_args__ = (
-        _signs("review_reminder"),
+        _signer_foreign_key("review_reminder"),
         UniqueConstraint("minutes_version_id", "person_id", "sent_on"),
     )
 

@@ -14,7 +14,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.http import ui
 from app.kernel.mail.templating import Email, queue_rendered, render_email
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain.terms import signed_for
+from app.meetings.minutes.domain.terms import list_signed_spans
 from app.meetings.review import queries
 
 if TYPE_CHECKING:
@@ -26,10 +26,10 @@ if TYPE_CHECKING:
 def queue_to_signers(session: Session, actor: Actor | None, version: MinutesVersion) -> None:
     """Ask every signer with an address to sign a version that was just locked (rule K7)."""
     session.flush()
-    addresses = queries.addresses(session, version.id)
-    dates = minutes.attestation(session, version.meeting_id)
+    addresses = queries.map_signer_emails(session, version.id)
+    dates = minutes.get_attestation_dates(session, version.meeting_id)
     first_day = clock.local_date(version.frozen_at)
-    for signer, paragraphs in zip(version.signers, signed_for(version.data), strict=True):
+    for signer, paragraphs in zip(version.signers, list_signed_spans(version.data), strict=True):
         if address := addresses[signer.person_id]:
             email = render_email(
                 "meetings/review/email/signature_request.txt",
@@ -53,7 +53,7 @@ def queue_reminder(
     to: tuple[str, str],
 ) -> None:
     """Remind a signer, given by name and address, of the last day (rule K7)."""
-    dates = minutes.attestation(session, version.meeting_id)
+    dates = minutes.get_attestation_dates(session, version.meeting_id)
     email = render_email(
         "meetings/review/email/signature_reminder.txt",
         title=_name_minutes(version),

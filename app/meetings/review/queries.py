@@ -13,7 +13,7 @@ from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
 from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph, Signer
-from app.meetings.minutes.queries.frozen import of_signers, versions_of
+from app.meetings.minutes.queries.frozen import is_version_of, select_current_signers
 from app.meetings.review import models
 from app.meetings.review.domain import ReadingRow, WaitingSigner
 
@@ -35,7 +35,7 @@ class Commented(NamedTuple):
     comments: int
 
 
-class Round(NamedTuple):
+class ReviewStatus(NamedTuple):
     """The latest frozen version: whether it is valid, and whether the user is a signer."""
 
     version_id: int
@@ -44,17 +44,17 @@ class Round(NamedTuple):
     unresolved: int  # comments on any version of the meeting
 
 
-def comments(session: Session, version: MinutesVersion) -> Sequence[models.ReviewComment]:
+def list_comments(session: Session, version: MinutesVersion) -> Sequence[models.ReviewComment]:
     """Return the comments on a version and on those before and after it, as they were written."""
     if version.paragraph_id is None:
-        return comments_of_meeting(session, version.meeting_id)
-    return _comments(session, versions_of(version.meeting_id, version.paragraph_id))
+        return list_meeting_comments(session, version.meeting_id)
+    return _list_comments_where(session, is_version_of(version.meeting_id, version.paragraph_id))
 
 
-def comments_of_meeting(session: Session, meeting_id: int) -> Sequence[models.ReviewComment]:
+def list_meeting_comments(session: Session, meeting_id: int) -> Sequence[models.ReviewComment]:
     """Return the comments on the draft and on every version of the whole minutes."""
     of_meeting = models.ReviewComment.meeting_id == meeting_id
-    return _comments(session, of_meeting & MinutesVersion.paragraph_id.is_(None))
+    return _list_comments_where(session, of_meeting & MinutesVersion.paragraph_id.is_(None))
 
 
 def open_comments_by_paragraph(
@@ -63,13 +63,19 @@ def open_comments_by_paragraph(
     """Return a meeting's open comments by § id, in one statement; None is the front page."""
     by_paragraph: dict[int | None, list[models.ReviewComment]] = {}
     is_open = models.ReviewComment.resolved_at.is_(None)
-    for row in _comments(session, (models.ReviewComment.meeting_id == meeting_id) & is_open):
+    for row in _list_comments_where(
+        session, (models.ReviewComment.meeting_id == meeting_id) & is_open
+    ):
         by_paragraph.setdefault(row.paragraph_id, []).append(row)
     return by_paragraph
 
 
-def _comments(session: Session, which: ColumnElement[bool]) -> Sequence[models.ReviewComment]:
-    statement = select(models.ReviewComment).outerjoin(models.ReviewComment.version).where(which)
+def _list_comments_where(
+    session: Session, condition: ColumnElement[bool]
+) -> Sequence[models.ReviewComment]:
+    statement = (
+        select(models.ReviewComment).outerjoin(models.ReviewComment.version).where(condition)
+    )
     return session.scalars(
         statement.options(contains_eager(models.ReviewComment.version)).order_by(
             models.ReviewComment.id
@@ -90,12 +96,12 @@ def find_draft_request(
     )
 
 
-def comment(session: Session, comment_id: int) -> models.ReviewComment:
+def get_comment(session: Session, comment_id: int) -> models.ReviewComment:
     """Return one comment's row; raises NotFound."""
     return db.or_404(session.get(models.ReviewComment, comment_id))
 
 
-def addresses(session: Session, version_id: int) -> dict[int, str]:
+def map_signer_emails(session: Session, version_id: int) -> dict[int, str]:
     """Return the e-mail address of each signer of a version, by person id; "" for none."""
     rows = session.execute(
         select(Signer.person_id, Person.email)
@@ -106,7 +112,7 @@ def addresses(session: Session, version_id: int) -> dict[int, str]:
     return {row.person_id: row.email for row in rows}
 
 
-def paragraph_ids(session: Session, meeting_id: int) -> dict[int, int]:
+def map_paragraph_ids(session: Session, meeting_id: int) -> dict[int, int]:
     """Return the id of each numbered § of a meeting, by its number."""
     rows = session.execute(
         select(Paragraph.number, Paragraph.id)
@@ -116,26 +122,28 @@ def paragraph_ids(session: Session, meeting_id: int) -> dict[int, int]:
     return {number: paragraph_id for number, paragraph_id in rows if number is not None}
 
 
-def mark(session: Session, *, version_id: int, person_id: int) -> models.ReviewMark | None:
+def find_ready_mark(
+    session: Session, *, version_id: int, person_id: int
+) -> models.ReviewMark | None:
     """Return somebody's ready mark on a version."""
     return session.scalar(
         select(models.ReviewMark).filter_by(minutes_version_id=version_id, person_id=person_id)
     )
 
 
-def marked(session: Session, version_id: int) -> set[int]:
+def list_ready_person_ids(session: Session, version_id: int) -> set[int]:
     """Return the ids of the signers who have marked a version as ready."""
-    wanted = models.ReviewMark.minutes_version_id == version_id
-    return set(session.scalars(select(models.ReviewMark.person_id).where(wanted)))
+    of_version = models.ReviewMark.minutes_version_id == version_id
+    return set(session.scalars(select(models.ReviewMark.person_id).where(of_version)))
 
 
-def refusal(session: Session, version_id: int) -> models.ReviewRefusal | None:
+def find_refusal(session: Session, version_id: int) -> models.ReviewRefusal | None:
     """Return who sent a version back and why, None when nobody did."""
-    wanted = models.ReviewRefusal.minutes_version_id == version_id
-    return session.scalar(select(models.ReviewRefusal).where(wanted))
+    of_version = models.ReviewRefusal.minutes_version_id == version_id
+    return session.scalar(select(models.ReviewRefusal).where(of_version))
 
 
-def readings(session: Session, version: MinutesVersion) -> list[ReadingRow]:
+def list_readings(session: Session, version: MinutesVersion) -> list[ReadingRow]:
     """Return what each signer has read of this version and those before it, the oldest first."""
     return db.fetch_all(
         session,
@@ -149,7 +157,7 @@ def readings(session: Session, version: MinutesVersion) -> list[ReadingRow]:
         )
         .join(MinutesVersion, MinutesVersion.id == models.ReviewReading.minutes_version_id)
         .where(
-            versions_of(version.meeting_id, version.paragraph_id),
+            is_version_of(version.meeting_id, version.paragraph_id),
             MinutesVersion.number <= version.number,
         )
         .order_by(MinutesVersion.number, models.ReviewReading.id),
@@ -158,13 +166,13 @@ def readings(session: Session, version: MinutesVersion) -> list[ReadingRow]:
 
 def has_read(session: Session, *, version_id: int, person_id: int) -> bool:
     """Return whether a person has opened a version."""
-    wanted = select(models.ReviewReading.id).filter_by(
+    statement = select(models.ReviewReading.id).filter_by(
         minutes_version_id=version_id, person_id=person_id
     )
-    return session.scalar(wanted) is not None
+    return session.scalar(statement) is not None
 
 
-def waiting(session: Session) -> list[WaitingSigner]:
+def list_waiting_signers(session: Session) -> list[WaitingSigner]:
     """Return every signature that a frozen version waits for, by meeting and version."""
     return db.fetch_all(session, WaitingSigner, _select_waiting())
 
@@ -180,7 +188,7 @@ def _select_waiting() -> db.Statement:
         .scalar_subquery()
     )
     return (
-        of_signers(
+        select_current_signers(
             MinutesVersion.id.label("version_id"),
             Meeting.day.label("meeting_on"),
             MinutesVersion.paragraph_id,
@@ -195,7 +203,7 @@ def _select_waiting() -> db.Statement:
     )
 
 
-def unresolved(session: Session) -> list[Commented]:
+def list_meetings_with_open_comments(session: Session) -> list[Commented]:
     """Return the meetings whose minutes have unresolved comments from signers, oldest first."""
     return db.fetch_all(session, Commented, _select_unresolved())
 
@@ -219,7 +227,7 @@ def _select_unresolved() -> db.Statement:
     )
 
 
-def sent_back(session: Session) -> list[SentBack]:
+def list_sent_back(session: Session) -> list[SentBack]:
     """Return the minutes that are written again since a signer sent the last version back."""
     return db.fetch_all(session, SentBack, _select_sent_back())
 
@@ -245,9 +253,11 @@ def _select_sent_back() -> db.Statement:
     )
 
 
-def round_of(session: Session, meeting_id: int, person_id: int = 0) -> Round | None:
+def find_review_status(
+    session: Session, meeting_id: int, person_id: int = 0
+) -> ReviewStatus | None:
     """Return the review status of the latest frozen minutes; None before the first freezing."""
-    left = (
+    open_comment_count = (
         select(func.count(models.ReviewComment.id))
         .where(
             models.ReviewComment.meeting_id == meeting_id,
@@ -255,14 +265,14 @@ def round_of(session: Session, meeting_id: int, person_id: int = 0) -> Round | N
         )
         .scalar_subquery()
     )
-    own = exists().where(
+    is_own_signer = exists().where(
         Signer.minutes_version_id == MinutesVersion.id, Signer.person_id == person_id
     )
     statement = select(
         MinutesVersion.id.label("version_id"),
         MinutesVersion.voided_at.is_(None).label("open"),
-        own.label("signs"),
-        left.label("unresolved"),
+        is_own_signer.label("signs"),
+        open_comment_count.label("unresolved"),
     )
-    newest = statement.where(versions_of(meeting_id, None)).order_by(MinutesVersion.number.desc())
-    return db.fetch_first(session, Round, newest)
+    newest = statement.where(is_version_of(meeting_id, None)).order_by(MinutesVersion.number.desc())
+    return db.fetch_first(session, ReviewStatus, newest)

@@ -16,8 +16,8 @@ from app.meetings.review.services import drafts
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    minutes.unlocked.subscribe(services.queue_to_those_who_signed)
+    minutes.unlocked.subscribe(services.notify_earlier_signers)
     minutes.paragraph_leaving.subscribe(drafts.on_paragraph_removed)
-    workspace_panels.subscribe(routes.review_panel)
-    tasks.subscribe(routes.review_tasks)
-    worker.periodic_tasks.subscribe(unless_hidden(services.remind))
+    workspace_panels.subscribe(routes.build_review_panel)
+    tasks.subscribe(routes.list_review_tasks)
+    worker.periodic_tasks.subscribe(unless_hidden(services.send_due_reminders))

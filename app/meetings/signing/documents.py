@@ -7,43 +7,55 @@ from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
 from app.documents.word import Properties
-from app.meetings.minutes.documents import Context, add_details, signed_context
+from app.meetings.minutes.documents import Context, add_person_details, build_signed_context
 from app.meetings.minutes.domain.terms import AttestationMethod
-from app.meetings.signing.domain import how_signed, initials, sha256_groups
+from app.meetings.signing.domain import describe_signature, initials, sha256_groups
 
 if TYPE_CHECKING:
     from app.meetings.minutes.models import Attestation, MinutesVersion
 
 
-def attested_context(version: MinutesVersion) -> Context:
+def build_attested_context(version: MinutesVersion) -> Context:
     """Return the frozen data with how, when and on which bytes each has signed (rule ATT)."""
-    signed = [one for one in version.signatures if one]
-    context: dict[str, Any] = signed_context(version)
-    pairs = zip(context["underskrifter"], signed, strict=True)
-    footer = zip(context["signatarer"], signed, strict=True)
+    attestations = [attestation for attestation in version.signatures if attestation]
+    context: dict[str, Any] = build_signed_context(version)
+    pairs = zip(context["underskrifter"], attestations, strict=True)
+    footer = zip(context["signatarer"], attestations, strict=True)
     return {
         **context,
-        **(add_details(context) if version.paragraph_id is None else {}),  # older locks lack them
-        "kontrollsumma": f"Alla har justerat samma fil: {_checksum(version.sha256)}",
-        "underskrifter": [{**row, **_signature(one)} for row, one in pairs],
-        "signatarer": [{**row, "initialer": _initials(row["namn"], one)} for row, one in footer],
+        **(
+            add_person_details(context) if version.paragraph_id is None else {}
+        ),  # older locks lack them
+        "kontrollsumma": f"Alla har justerat samma fil: {_format_checksum(version.sha256)}",
+        "underskrifter": [
+            {**row, **_build_signature_fields(attestation)} for row, attestation in pairs
+        ],
+        "signatarer": [
+            {**row, "initialer": _initials_for(row["namn"], attestation)}
+            for row, attestation in footer
+        ],
     }
 
 
-def _signature(one: Attestation) -> dict[str, str]:
-    return {"justerat": how_signed(one), "kontrollsumma": _checksum(one.sha256)}
+def _build_signature_fields(attestation: Attestation) -> dict[str, str]:
+    return {
+        "justerat": describe_signature(attestation),
+        "kontrollsumma": _format_checksum(attestation.sha256),
+    }
 
 
-def _checksum(sha256: str) -> str:
+def _format_checksum(sha256: str) -> str:
     return f"SHA-256 {' '.join(sha256_groups(sha256))}"
 
 
-def _initials(name: str, one: Attestation) -> str:
+def _initials_for(name: str, attestation: Attestation) -> str:
     """Return the signer's initials; none for paper, where they are on the original."""
-    return "" if one.method is AttestationMethod.ON_PAPER else initials(name)
+    return "" if attestation.method is AttestationMethod.ON_PAPER else initials(name)
 
 
-def attested_properties(context: Mapping[str, Any], *, title: str, created: datetime) -> Properties:
+def build_attested_properties(
+    context: Mapping[str, Any], *, title: str, created: datetime
+) -> Properties:
     """Build the Word document properties (title, author, ...) of the attested minutes."""
     return Properties(
         title=f"{title}, justerat",

@@ -15,13 +15,13 @@ from app.association.accounts.domain import describe_assurance, matches_certifie
 from app.kernel.core.clock import STOCKHOLM
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import join_words
-from app.meetings.minutes.domain.terms import METHOD_WORDS, AttestationMethod, runs
+from app.meetings.minutes.domain.terms import METHOD_WORDS, AttestationMethod, group_into_runs
 
 if TYPE_CHECKING:
     from app.meetings.minutes.models import Attestation
 
-OUTSIDE = (AttestationMethod.REMOTE, AttestationMethod.UPLOADED)
-_PAUSES = (1, 1, 2, 5, 15, 30, 60)  # minutes between the times that a service is asked
+EXTERNAL_METHODS = (AttestationMethod.REMOTE, AttestationMethod.UPLOADED)
+_RETRY_MINUTES = (1, 1, 2, 5, 15, 30, 60)  # minutes between the times that a service is asked
 
 
 class SigningState(StrEnum):
@@ -34,15 +34,15 @@ class SigningState(StrEnum):
     CANCELLED = "cancelled"
 
 
-OPEN = (SigningState.STARTED, SigningState.WAITING)
+OPEN_STATES = (SigningState.STARTED, SigningState.WAITING)
 
 
-def again_after(tries: int) -> timedelta:
+def retry_delay(tries: int) -> timedelta:
     """Return how long to wait before polling a service again: from a minute up to an hour."""
-    return timedelta(minutes=_PAUSES[min(tries, len(_PAUSES) - 1)])
+    return timedelta(minutes=_RETRY_MINUTES[min(tries, len(_RETRY_MINUTES) - 1)])
 
 
-_GROUP = 8  # hex digits that are read together
+_SHA256_GROUP_LENGTH = 8  # hex digits that are read together
 
 # Explains each method to the user who chooses, without overstating what it proves.
 METHOD_EXPLAINED = {
@@ -62,13 +62,15 @@ METHOD_EXPLAINED = {
 }
 
 
-def how_signed(given: Attestation) -> str:
+def describe_signature(attestation: Attestation) -> str:
     """Return the signature in words: "Godkänt i Klubba 2016-11-21 kl. 14.00, med lösenord …"."""
-    told = f"{METHOD_WORDS[given.method]} {given.attested_on.isoformat()}"
-    if given.method is not AttestationMethod.IN_TOOL:
-        return told
-    at = given.registered_at.astimezone(STOCKHOLM).strftime("kl. %H.%M")
-    return ", ".join(filter(None, (f"{told} {at}", describe_assurance(given.assurance))))
+    description = f"{METHOD_WORDS[attestation.method]} {attestation.attested_on.isoformat()}"
+    if attestation.method is not AttestationMethod.IN_TOOL:
+        return description
+    clock_time = attestation.registered_at.astimezone(STOCKHOLM).strftime("kl. %H.%M")
+    return ", ".join(
+        filter(None, (f"{description} {clock_time}", describe_assurance(attestation.assurance)))
+    )
 
 
 def initials(name: str) -> str:
@@ -78,7 +80,10 @@ def initials(name: str) -> str:
 
 def sha256_groups(sha256: str) -> list[str]:
     """Return the SHA-256 in groups that can be read aloud and compared."""
-    return [sha256[at : at + _GROUP] for at in range(0, len(sha256), _GROUP)]
+    return [
+        sha256[start : start + _SHA256_GROUP_LENGTH]
+        for start in range(0, len(sha256), _SHA256_GROUP_LENGTH)
+    ]
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,7 +114,7 @@ class Order:
 
 
 @dataclass(frozen=True, slots=True)
-class Begun:
+class ServiceRedirect:
     """The form that the signer's browser posts to a signing service."""
 
     send_to: str
@@ -126,7 +131,7 @@ class Evidence:
 
 
 @dataclass(frozen=True, slots=True)
-class Proven:
+class VerifiedSignatures:
     """The verified signatures: each signer's date, and the evidence."""
 
     days: Mapping[int, date]
@@ -135,8 +140,8 @@ class Proven:
 
 
 # The methods that need no connection to an external service.
-_HERE = (AttestationMethod.IN_TOOL, AttestationMethod.ON_PAPER, AttestationMethod.UPLOADED)
-_WAYS = ", ".join(_HERE)
+_LOCAL_METHODS = (AttestationMethod.IN_TOOL, AttestationMethod.ON_PAPER, AttestationMethod.UPLOADED)
+_LOCAL_METHOD_NAMES = ", ".join(_LOCAL_METHODS)
 S = TypeVar("S")
 
 _LOOPBACK = {"127.0.0.1", "localhost", "::1"}
@@ -170,10 +175,10 @@ class UploadSettings:
 
 
 @dataclass(frozen=True, slots=True)
-class Offered:
+class SigningOptions:
     """The signing methods on offer, in display order, with the services' settings."""
 
-    methods: tuple[AttestationMethod, ...] = _HERE
+    methods: tuple[AttestationMethod, ...] = _LOCAL_METHODS
     remote: RemoteSettings | None = None
     upload: UploadSettings | None = None
     faults: tuple[str, ...] = field(default=(), compare=False)
@@ -181,57 +186,66 @@ class Offered:
     @property
     def asks_outside(self) -> bool:
         """Whether an external signing service is configured and offered."""
-        described = (self.remote, self.upload)
-        return any(one and way in self.methods for way, one in zip(OUTSIDE, described, strict=True))
+        configured = (self.remote, self.upload)
+        return any(
+            service_settings and method in self.methods
+            for method, service_settings in zip(EXTERNAL_METHODS, configured, strict=True)
+        )
 
     def __contains__(self, method: str) -> bool:
         return method in self.methods
 
 
-def offered_from(table: Mapping[str, Any]) -> Offered:
+def parse_signing_options(table: Mapping[str, Any]) -> SigningOptions:
     """Parse the signing settings; ``faults`` in the result lists what is wrong with them.
 
     Without ``methods``, the local methods and every configured service are offered.
     """
-    remote = _described(RemoteSettings, table.get("remote"))
-    upload = _described(UploadSettings, table.get("uploaded"))
-    described = {AttestationMethod.REMOTE: remote, AttestationMethod.UPLOADED: upload}
-    usual = [*_HERE, *(method for method, found in described.items() if found)]
+    remote = _parse_service_settings(RemoteSettings, table.get("remote"))
+    upload = _parse_service_settings(UploadSettings, table.get("uploaded"))
+    settings_by_method = {AttestationMethod.REMOTE: remote, AttestationMethod.UPLOADED: upload}
+    default_methods = [
+        *_LOCAL_METHODS,
+        *(method for method, service_settings in settings_by_method.items() if service_settings),
+    ]
     # A signed PDF can be uploaded by hand, so that method needs no settings.
-    needed = {AttestationMethod.REMOTE, *(method for method in described if method in table)}
-    words = table.get("methods", usual)
-    known = [method for method in AttestationMethod if method in words]
+    need_settings = {
+        AttestationMethod.REMOTE,
+        *(method for method in settings_by_method if method in table),
+    }
+    method_names = table.get("methods", default_methods)
+    chosen_methods = [method for method in AttestationMethod if method in method_names]
     faults = (
         *(
-            f"{word} är inget sätt att underteckna. Skriv {_WAYS} i methods."
-            for word in words
-            if word not in known
+            f"{method_name} är inget sätt att underteckna. Skriv {_LOCAL_METHOD_NAMES} i methods."
+            for method_name in method_names
+            if method_name not in chosen_methods
         ),
         *(
             f"[{method}] saknar en inställning, eller har en för mycket."
-            for method in known
-            if method in needed and not described[method]
+            for method in chosen_methods
+            if method in need_settings and not settings_by_method[method]
         ),
-        *_addresses(remote, upload),
+        *_check_service_urls(remote, upload),
     )
-    return Offered(tuple(known), remote, upload, faults)
+    return SigningOptions(tuple(chosen_methods), remote, upload, faults)
 
 
-def _described(kind: Callable[..., S], table: object) -> S | None:
+def _parse_service_settings(settings_class: Callable[..., S], table: object) -> S | None:
     if not isinstance(table, dict) or not all(isinstance(value, str) for value in table.values()):
         return None
     try:
-        return kind(**table)
+        return settings_class(**table)
     except TypeError:
         return None
 
 
-def _addresses(*services: RemoteSettings | UploadSettings | None) -> Iterator[str]:
+def _check_service_urls(*services: RemoteSettings | UploadSettings | None) -> Iterator[str]:
     """Yield an error for each service URL that is not https, except on loopback."""
-    for one in (service for service in services if service):
-        parts = urlsplit(one.address)
+    for configured in (service for service in services if service):
+        parts = urlsplit(configured.address)
         if parts.scheme != "https" and (parts.scheme != "http" or parts.hostname not in _LOOPBACK):
-            yield f"{one.address} är ingen säker adress. Skriv en som börjar med https://."
+            yield f"{configured.address} är ingen säker adress. Skriv en som börjar med https://."
 
 
 class Unreadable(Exception):  # noqa: N818 -- an answer: the bytes are no signature
@@ -239,7 +253,7 @@ class Unreadable(Exception):  # noqa: N818 -- an answer: the bytes are no signat
 
 
 @dataclass(frozen=True, slots=True)
-class Checked:
+class SignatureCheck:
     """The result of checking one signature.
 
     ``whole`` when the signed bytes are those that were given, ``valid`` when the signature fits
@@ -255,7 +269,7 @@ class Checked:
     at: datetime | None
 
 
-def refuse_faulty(checked: Checked, *, wanted: str, service: str) -> None:
+def require_valid_signature(checked: SignatureCheck, *, expected_name: str, service: str) -> None:
     """Refuse a signature that is not over our bytes, valid, in force, trusted and the person's.
 
     Raises:
@@ -264,16 +278,16 @@ def refuse_faulty(checked: Checked, *, wanted: str, service: str) -> None:
     if not checked.whole:
         raise DomainError("signing.other_bytes", service=service)
     if not checked.valid:
-        raise DomainError("signing.invalid", name=wanted, service=service)
+        raise DomainError("signing.invalid", name=expected_name, service=service)
     if not checked.in_force:
         raise DomainError("signing.expired", name=checked.name)
     if not checked.trusted:
         raise DomainError("signing.untrusted", name=checked.name)
-    if not matches_certified_name(wanted, checked.name):
-        raise DomainError("signing.other_person", found=checked.name, wanted=wanted)
+    if not matches_certified_name(expected_name, checked.name):
+        raise DomainError("signing.other_person", found=checked.name, wanted=expected_name)
 
 
-_SHOWN = 600  # enough of an added page to recognize it
+_MAX_EXCERPT_CHARS = 600  # enough of an added page to recognize it
 
 
 class Page(Protocol):
@@ -293,7 +307,7 @@ class Page(Protocol):
 
 
 @dataclass(frozen=True, slots=True)
-class Returned:
+class ReturnedFileReport:
     """What a returned PDF confirms, what a person must check, and who is named in it."""
 
     confirmed: tuple[str, ...]
@@ -301,66 +315,81 @@ class Returned:
     named: tuple[int, ...]
 
 
-def as_returned(
-    pages: Sequence[Page], added: Sequence[str], seals: Sequence[Checked], people: dict[int, str]
-) -> Returned:
+def assess_returned_file(
+    pages: Sequence[Page],
+    added: Sequence[str],
+    seals: Sequence[SignatureCheck],
+    people: dict[int, str],
+) -> ReturnedFileReport:
     """Assess a PDF from a signing service, given that every sent page is intact in it."""
-    evidence = " ".join([*added, *(" ".join(page.come) for page in pages)]).casefold()
-    named = tuple(one for one, name in people.items() if _stands(name, evidence))
-    whole = [seal for seal in seals if seal.whole and seal.valid]
-    sent = in_words([page.number for page in pages]).capitalize()
+    added_text = " ".join([*added, *(" ".join(page.come) for page in pages)]).casefold()
+    named_ids = tuple(
+        person_id for person_id, name in people.items() if _contains_name(name, added_text)
+    )
+    intact_seals = [seal for seal in seals if seal.whole and seal.valid]
+    sent_pages = format_page_numbers([page.number for page in pages]).capitalize()
     confirmed = [
-        f"{sent} har samma text och utseende som i den fil som låstes.",
-        *(f"Filen är förseglad av {seal.name} och har inte ändrats sedan dess." for seal in whole),
-        *(f"{people[one]} är namngiven i det som är tillagt." for one in named),
-    ]
-    look = [
-        *_besides(pages),
+        f"{sent_pages} har samma text och utseende som i den fil som låstes.",
         *(
-            f"Sidan {number} är tillagd. Där står: ”{_short(text)}”"
+            f"Filen är förseglad av {seal.name} och har inte ändrats sedan dess."
+            for seal in intact_seals
+        ),
+        *(f"{people[person_id]} är namngiven i det som är tillagt." for person_id in named_ids),
+    ]
+    to_check = [
+        *_describe_page_additions(pages),
+        *(
+            f"Sidan {number} är tillagd. Där står: ”{_shorten(text)}”"
             for number, text in enumerate(added, start=len(pages) + 1)
         ),
         *(
             f"Sigillet från {seal.name} kunde inte bekräftas. Kontrollera filen hos tjänsten."
             for seal in seals
-            if seal not in whole
+            if seal not in intact_seals
         ),
         *(
             f"{name} är inte namngiven i det som är tillagt."
-            for one, name in people.items()
-            if one not in named
+            for person_id, name in people.items()
+            if person_id not in named_ids
         ),
     ]
     if not seals:
-        look.append("Filen har inget sigill som visar att den är oförändrad.")
-    return Returned(tuple(confirmed), tuple(look), named)
+        to_check.append("Filen har inget sigill som visar att den är oförändrad.")
+    return ReturnedFileReport(tuple(confirmed), tuple(to_check), named_ids)
 
 
-def _stands(name: str, text: str) -> bool:
+def _contains_name(name: str, text: str) -> bool:
     """Return whether a name occurs in a text, perhaps with other given names between."""
     words = [re.escape(word) for word in name.casefold().split()]
     return re.search(r"\b" + r"\b(?:\W+[\w-]+){0,3}\W+".join(words) + r"\b", text) is not None
 
 
-def _besides(pages: Iterable[Page]) -> Iterator[str]:
+def _describe_page_additions(pages: Iterable[Page]) -> Iterator[str]:
     """Yield a sentence on what was written or drawn on the sent pages, each text once."""
     changed = sorted((page for page in pages if page.more or page.come), key=lambda page: page.come)
-    for words, same in groupby(changed, key=lambda page: page.come):
-        where = in_words([page.number for page in same])
+    for words, same_pages in groupby(changed, key=lambda page: page.come):
+        pages_text = format_page_numbers([page.number for page in same_pages])
         if words:
-            yield f"På {where} står också: ”{_short(' '.join(words))}”"
+            yield f"På {pages_text} står också: ”{_shorten(' '.join(words))}”"
         else:
-            yield f"På {where} har grafik lagts till."
+            yield f"På {pages_text} har grafik lagts till."
 
 
-def _short(text: str) -> str:
-    return text if len(text) <= _SHOWN else f"{text[:_SHOWN].rsplit(' ', 1)[0]} …"
+def _shorten(text: str) -> str:
+    return (
+        text
+        if len(text) <= _MAX_EXCERPT_CHARS
+        else f"{text[:_MAX_EXCERPT_CHARS].rsplit(' ', 1)[0]} …"
+    )
 
 
-def in_words(numbers: Sequence[int]) -> str:
+def format_page_numbers(numbers: Sequence[int]) -> str:
     """Return pages in words: "sidan 4", "sidorna 1–3 och 5"."""
-    words = [f"{first}–{last}" if last > first else str(first) for first, last in runs(numbers)]
-    return f"sid{'an' if len(numbers) == 1 else 'orna'} {join_words(words)}"
+    ranges = [
+        f"{first}–{last}" if last > first else str(first)
+        for first, last in group_into_runs(numbers)
+    ]
+    return f"sid{'an' if len(numbers) == 1 else 'orna'} {join_words(ranges)}"
 
 
 SENTENCES = {

@@ -62,9 +62,9 @@ class _FileForm(Form):
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The submitted values, with the file's name and bytes, as keyword arguments."""
-        given = self.service_kwargs_except("checked")
-        file = given.pop("file", None)
-        return given | ({"filename": file.filename, "content": file.read()} if file else {})
+        kwargs = self.service_kwargs_except("checked")
+        file = kwargs.pop("file", None)
+        return kwargs | ({"filename": file.filename, "content": file.read()} if file else {})
 
 
 class PaperForm(_FileForm):
@@ -92,7 +92,7 @@ class PaperForm(_FileForm):
 
     def choose_from(self, version: MinutesVersion) -> Self:
         """Set the choices to the signers who have not signed yet."""
-        self.person_ids.choices = {str(one.person_id): one.name for one in version.waiting}
+        self.person_ids.choices = {str(signer.person_id): signer.name for signer in version.waiting}
         return self
 
     def choose_everybody(self, version: MinutesVersion) -> None:

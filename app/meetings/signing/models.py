@@ -16,7 +16,7 @@ from app.meetings.signing.domain import SigningState
 _OPEN = "state IN ('started', 'waiting')"
 
 
-def _one_open(name: str, *columns: str, where: str) -> Index:
+def _unique_open_request_index(name: str, *columns: str, where: str) -> Index:
     condition = text(f"{_OPEN} AND {where}")
     return Index(
         f"uq_signing_request_{name}",
@@ -42,8 +42,10 @@ class SigningRequest(Base):
             ["signer.minutes_version_id", "signer.person_id"],
             name="fk_signing_request_signer",
         ),
-        _one_open("of_person", "minutes_version_id", "person_id", where="person_id IS NOT NULL"),
-        _one_open("of_all", "minutes_version_id", where="person_id IS NULL"),
+        _unique_open_request_index(
+            "of_person", "minutes_version_id", "person_id", where="person_id IS NOT NULL"
+        ),
+        _unique_open_request_index("of_all", "minutes_version_id", where="person_id IS NULL"),
         CheckConstraint("method IN ('remote', 'uploaded')", name="asks_outside"),
         CheckConstraint("(method = 'remote') = (person_id IS NOT NULL)", name="one_or_all"),
         CheckConstraint(f"({_OPEN}) = (finished_at IS NULL)", name="finished_has_moment"),

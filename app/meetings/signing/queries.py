@@ -13,12 +13,12 @@ from app.kernel.database import db
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.minutes.models import Attestation, MinutesVersion, Paragraph
-from app.meetings.signing.domain import OPEN
+from app.meetings.signing.domain import OPEN_STATES
 from app.meetings.signing.models import AttestedDocument, SigningRequest
 
 
 @dataclass(frozen=True, slots=True)
-class Evidenced:
+class SignatureEvidence:
     """A file that shows a signature; ``sent`` is the PDF that a signing service was given."""
 
     attestation_id: int
@@ -28,7 +28,7 @@ class Evidenced:
     sent: FileVersion | None
 
 
-def attested_document(session: Session, version_id: int) -> FileVersion | None:
+def find_attested_document(session: Session, version_id: int) -> FileVersion | None:
     """Return the Word file of a frozen version with its signatures; None before all have signed."""
     return session.scalar(
         select(FileVersion)
@@ -38,7 +38,9 @@ def attested_document(session: Session, version_id: int) -> FileVersion | None:
     )
 
 
-def last_attested_before(session: Session, meeting: Meeting) -> tuple[Meeting, int, int] | None:
+def find_last_attested_before(
+    session: Session, meeting: Meeting
+) -> tuple[Meeting, int, int] | None:
     """Return the body's last earlier meeting with attested minutes.
 
     With it come the ids of their files: with the signatures filled in, and as frozen.
@@ -98,7 +100,7 @@ def list_marked_minutes(session: Session, checksums: Collection[str]) -> set[str
     }
 
 
-def version_behind(session: Session, file_version_id: int) -> MinutesVersion | None:
+def find_version_of_file(session: Session, file_version_id: int) -> MinutesVersion | None:
     """Return the frozen version that a Word file belongs to, with or without signatures."""
     filled_in = select(AttestedDocument.minutes_version_id).where(
         AttestedDocument.file_version_id == file_version_id
@@ -115,7 +117,7 @@ def version_behind(session: Session, file_version_id: int) -> MinutesVersion | N
     )
 
 
-def requests_of(session: Session, version_id: int) -> Sequence[SigningRequest]:
+def list_requests(session: Session, version_id: int) -> Sequence[SigningRequest]:
     """Return all signing requests for a version, the newest first."""
     return session.scalars(
         select(SigningRequest)
@@ -124,59 +126,61 @@ def requests_of(session: Session, version_id: int) -> Sequence[SigningRequest]:
     ).all()
 
 
-def open_requests(session: Session, version_id: int) -> Sequence[SigningRequest]:
+def lock_open_requests(session: Session, version_id: int) -> Sequence[SigningRequest]:
     """Lock and return a version's unfinished signing requests, the oldest first."""
     return session.scalars(
         select(SigningRequest)
-        .where(SigningRequest.minutes_version_id == version_id, SigningRequest.state.in_(OPEN))
+        .where(
+            SigningRequest.minutes_version_id == version_id, SigningRequest.state.in_(OPEN_STATES)
+        )
         .order_by(SigningRequest.id)
         .with_for_update()
     ).all()
 
 
-def open_for_all(session: Session, version_id: int) -> SigningRequest | None:
+def find_open_request_for_all(session: Session, version_id: int) -> SigningRequest | None:
     """Return a version's unfinished request for all signers, or None."""
     return session.scalar(
         select(SigningRequest).where(
             SigningRequest.minutes_version_id == version_id,
             SigningRequest.person_id.is_(None),
-            SigningRequest.state.in_(OPEN),
+            SigningRequest.state.in_(OPEN_STATES),
         )
     )
 
 
-def request_for_update(session: Session, version_id: int, request_id: int) -> SigningRequest:
+def lock_request(session: Session, version_id: int, request_id: int) -> SigningRequest:
     """Return a request about this version, locked until the commit; raises NotFound."""
-    found = session.get(SigningRequest, request_id, with_for_update=True)
-    if found is None or found.minutes_version_id != version_id:
+    signing_request = session.get(SigningRequest, request_id, with_for_update=True)
+    if signing_request is None or signing_request.minutes_version_id != version_id:
         raise NotFound
-    return found
+    return signing_request
 
 
-def request(session: Session, request_id: int) -> SigningRequest:
+def get_request(session: Session, request_id: int) -> SigningRequest:
     """Return a signing request by id; raises NotFound."""
     return db.or_404(session.get(SigningRequest, request_id))
 
 
-def own_request(
+def get_own_request(
     session: Session, version_id: int, request_id: int, person_id: int
 ) -> SigningRequest:
     """Return a signing request if it is for this version and person; raises NotFound."""
-    found = request(session, request_id)
-    if (found.minutes_version_id, found.person_id) != (version_id, person_id):
+    signing_request = get_request(session, request_id)
+    if (signing_request.minutes_version_id, signing_request.person_id) != (version_id, person_id):
         raise NotFound
-    return found
+    return signing_request
 
 
-def request_by_reference(session: Session, reference: str) -> SigningRequest:
+def lock_request_by_reference(session: Session, reference: str) -> SigningRequest:
     """Return the request with our reference, locked until the commit; raises NotFound."""
-    found = session.scalar(
+    signing_request = session.scalar(
         select(SigningRequest).where(SigningRequest.reference == reference).with_for_update()
     )
-    return db.or_404(found)
+    return db.or_404(signing_request)
 
 
-def signed_versions(session: Session) -> Sequence[MinutesVersion]:
+def list_signed_versions(session: Session) -> Sequence[MinutesVersion]:
     """Return every frozen version that somebody has signed, with its file."""
     signed = select(Attestation.minutes_version_id)
     return session.scalars(
@@ -187,20 +191,20 @@ def signed_versions(session: Session) -> Sequence[MinutesVersion]:
     ).all()
 
 
-def signed_copies(session: Session, files: Sequence[int]) -> dict[int, FileVersion]:
+def map_signed_copies(session: Session, file_ids: Sequence[int]) -> dict[int, FileVersion]:
     """Map the id of each frozen file to its document with signatures, where one exists."""
-    frozen = select(MinutesVersion.file_version_id, AttestedDocument).join(
+    statement = select(MinutesVersion.file_version_id, AttestedDocument).join(
         AttestedDocument, AttestedDocument.minutes_version_id == MinutesVersion.id
     )
     rows = session.execute(
-        frozen.where(MinutesVersion.file_version_id.in_(files)).options(
+        statement.where(MinutesVersion.file_version_id.in_(file_ids)).options(
             joinedload(AttestedDocument.file_version)
         )
     )
     return {file_id: document.file_version for file_id, document in rows}
 
 
-def attested_documents(session: Session) -> Sequence[AttestedDocument]:
+def list_attested_documents(session: Session) -> Sequence[AttestedDocument]:
     """Return every document with signatures filled in, with its file."""
     return session.scalars(
         select(AttestedDocument)
@@ -209,7 +213,7 @@ def attested_documents(session: Session) -> Sequence[AttestedDocument]:
     ).all()
 
 
-def evidence(session: Session) -> list[Evidenced]:
+def list_evidence(session: Session) -> list[SignatureEvidence]:
     """Return every file that shows a signature: scans, signatures over digests, signed PDFs."""
     sent = aliased(FileVersion)
     uploaded = and_(
@@ -227,6 +231,12 @@ def evidence(session: Session) -> list[Evidenced]:
         .order_by(Attestation.id)
     )
     return [
-        Evidenced(one.id, one.sha256, one.method is AttestationMethod.REMOTE, file, original)
-        for one, file, original in rows
+        SignatureEvidence(
+            attestation.id,
+            attestation.sha256,
+            attestation.method is AttestationMethod.REMOTE,
+            file,
+            original,
+        )
+        for attestation, file, original in rows
     ]

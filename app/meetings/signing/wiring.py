@@ -13,26 +13,26 @@ from app.meetings.minutes.services import attested, attested_immediately, unlock
 from app.meetings.signing import queries, routes, services
 from app.meetings.signing.domain import SENTENCES
 from app.meetings.signing.routes import outside as outside_pages  # adds its pages
-from app.meetings.signing.services import offers, outside, returned, ways
+from app.meetings.signing.services import methods, offers, outside, returned
 
 
 def init_app(app: Flask) -> None:
     """Refuse to start if the file of signing services is faulty."""
-    found = app.extensions["settings"]
-    if isinstance(found, Settings):
-        ways.read(found)
+    app_settings = app.extensions["settings"]
+    if isinstance(app_settings, Settings):
+        methods.load_signing_config(app_settings)
     errors.register_messages(SENTENCES)
     app.register_blueprint(routes.pages)
     attested.subscribe(services.make_attested_document)
-    signed_copies.subscribe(queries.signed_copies)
+    signed_copies.subscribe(queries.map_signed_copies)
     attested_immediately.subscribe(services.make_attested_document)
     annex_offers.subscribe(offers.offer_previous_minutes)
     marked_documents.subscribe(queries.list_marked_minutes)
-    unlocked.subscribe(services.cancel_all)
+    unlocked.subscribe(services.cancel_open_requests)
     may_read_pdf.subscribe(routes.may_read_pdf)
-    verifications.subscribe(returned.verify)
-    worker.long_jobs.subscribe(_work)
+    verifications.subscribe(returned.verify_signed_files)
+    worker.long_jobs.subscribe(_process_signing_requests)
 
 
-def _work() -> None:
-    outside.work_on_next()
+def _process_signing_requests() -> None:
+    outside.process_next_request()

@@ -29,7 +29,7 @@ from app.kernel.ops import startup
 from app.kernel.text.table_writer import to_xlsx
 from app.meetings.agenda.domain import STATE_WORDS, UNSENT, journey, replying
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
-from app.meetings.agenda.queries.replies import replies_ahead
+from app.meetings.agenda.queries.replies import list_upcoming_replies
 from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.reader import queries as reader
 from app.site.dashboard import domain, queries
@@ -165,14 +165,14 @@ class Card(NamedTuple):
     meeting: Meeting
     today: bool
     answer: tuple[str, str]  # its mark and its word, or nothing when nobody has asked
-    read: reader.ReadSoFar | None  # nothing before there is anything to read
+    read: reader.ReadingStatus | None  # nothing before there is anything to read
     leads: bool  # it goes on or is about to, and this person leads it
 
 
 def _cards(session: Session, actor: Actor, meetings: Sequence[Meeting], day: date) -> list[Card]:
     asked = {
-        row.meeting_id: replying.answer_words(row.answer)
-        for row in replies_ahead(session, day)
+        row.meeting_id: replying.describe_answer(row.answer)
+        for row in list_upcoming_replies(session, day)
         if row.person_id == actor.person_id
     }
     return [
@@ -180,7 +180,7 @@ def _cards(session: Session, actor: Actor, meetings: Sequence[Meeting], day: dat
             one,
             one.held_on <= day,
             asked.get(one.id, ("", "")),
-            reader.standing(session, one, actor.person_id)
+            reader.get_reading_status(session, one, actor.person_id)
             if actor.may(READ_AGENDA, one) and one.state not in UNSENT
             else None,
             journey.can_be_led(one.state, one.held_on, day) and actor.may(WRITE_MINUTES, one),

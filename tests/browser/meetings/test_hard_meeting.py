@@ -18,7 +18,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.models import Person
 from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
-from app.meetings.agenda.queries import meeting_on
+from app.meetings.agenda.queries import get_meeting_on
 from app.meetings.agenda.services import summoning
 from app.meetings.minutes import exchange, queries
 from app.meetings.minutes.domain.terms import MotionKind
@@ -259,7 +259,7 @@ def test_motions_a_ballot_and_a_recusal_by_the_keyboard_alone(
     clock.stop(f"{DAY}T12:05")
     decides(keys)
     with app.app_context(), db.new_session(read_only=True) as session:
-        facts = queries.minutes_whole(session, meeting_on(session, DAY).id)
+        facts = queries.load_minutes(session, get_meeting_on(session, DAY).id)
         at = facts.at(6)
         here = at.deliberation
         assert [(one.kind, len(one.movers)) for one in here.motions] == [

@@ -42,7 +42,7 @@ def secretary(app: Any) -> Any:
 
 def paragraph(app: Any, place: int) -> Any:
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        return queries.minutes_whole(session, 1).at(place)
+        return queries.load_minutes(session, 1).at(place)
 
 
 def clauses(app: Any, place: int) -> tuple[str, ...]:

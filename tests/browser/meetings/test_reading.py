@@ -16,7 +16,7 @@ from app.association.organisation.models import Seat
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.meetings.agenda import queries
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.agenda import items
+from app.meetings.agenda.queries.agenda import list_item_entities
 from app.meetings.agenda.services import agenda, annexes, summoning
 from app.meetings.reader.models import PrivateNote
 from tests.browser import acts
@@ -91,12 +91,14 @@ def notes(app: Any) -> list[str]:
 def change(app: Any, **values: Any) -> None:
     """Change the first item of the meeting's own, and send the summons again."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        meeting = queries.meeting_on(session, HELD)
-        item = next(i for i in items(session, meeting.id) if "samverkan 1" in i.heading)
+        meeting = queries.get_meeting_on(session, HELD)
+        item = next(
+            i for i in list_item_entities(session, meeting.id) if "samverkan 1" in i.heading
+        )
         for name, value in values.items():
             setattr(item, name, value)
         session.flush()
-        newest = sending.last_summons(session, meeting.id)
+        newest = sending.find_last_summons(session, meeting.id)
         summoning.send_summons(
             session, actor=None, meeting=meeting, after_version=newest.version, late_accepted=True
         )
@@ -294,7 +296,7 @@ def test_papers_of_a_meeting_of_two_days_stay_until_the_second_has_ended(
     page = reader()
     expect(page.locator("[data-worker]")).to_have_text(READY)
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        queries.meeting_on(session, HELD).ends_on = HELD + timedelta(days=1)
+        queries.get_meeting_on(session, HELD).ends_on = HELD + timedelta(days=1)
         session.commit()
     page.reload()
     expect(page.locator("[data-worker]")).to_have_text(READY)

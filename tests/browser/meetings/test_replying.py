@@ -50,8 +50,8 @@ def link(app: Any, name: str) -> str:
     """Return the reply link that the person's summons e-mail contains."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
         person = session.scalars(select(Person).where(Person.given_name == name)).one()
-        meeting = queries.meeting_on(session, HELD)
-        return f"/sammantraden/svar/{replying.token_for(meeting.id, person.id, HELD)}"
+        meeting = queries.get_meeting_on(session, HELD)
+        return f"/sammantraden/svar/{replying.build_reply_key(meeting.id, person.id, HELD)}"
 
 
 @pytest.mark.parametrize("javascript", [True, False])
@@ -122,7 +122,9 @@ def board_without_logins(session: Session) -> None:
 def test_ones_own_link_opens_an_annex_on_a_telephone(live_server, clock, app, open_page, axe):
     page = open_page(live_server(board_without_logins), width=320)
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        own, *_ = by_link.links(session, queries.meeting_on(session, HELD)).values()
+        own, *_ = by_link.map_personal_links(
+            session, queries.get_meeting_on(session, HELD)
+        ).values()
 
     page.goto(urlsplit(own).path)
     axe(page)

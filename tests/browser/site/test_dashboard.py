@@ -38,7 +38,7 @@ def late_commissions(session: Session) -> None:
     first = cycle.facts(session, meeting).paragraphs[-1]
     given = {"what": "ta fram en plan", "to_words": "kansliet", "due_on": date(2017, 1, 31)}
     services.give(session, actor=actor, meeting=meeting, paragraph_id=first.id, **given)
-    version = freezing.freeze(session, actor=actor, meeting=meeting)
+    version = freezing.freeze_minutes(session, actor=actor, meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(session, meeting, version, user)
     session.flush()

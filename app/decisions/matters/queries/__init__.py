@@ -11,7 +11,7 @@ from app.association.register.models import Case
 from app.decisions.matters.models import SignedRuling
 from app.kernel.database.audit_log import AuditEntry
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain.terms import label
+from app.meetings.minutes.domain.terms import format_label
 from app.meetings.minutes.models import MinutesVersion
 
 
@@ -31,7 +31,7 @@ def list_signed(session: Session, case_id: int) -> list[DecisionRecorded]:
                 meeting_on=meeting.day,
                 body_id=meeting.body_id,
                 body_name=meeting.body.name,
-                paragraph_label=label(pattern, paragraph.number or 0, year),
+                paragraph_label=format_label(pattern, paragraph.number or 0, year),
                 clauses=paragraph.texts,
                 paragraph_id=paragraph.id,
                 ruling=treatment.ruling,

@@ -111,9 +111,9 @@ def find_frozen_row(session: Session, paragraph_id: int | None) -> dict[str, Any
     """Return a § as it was frozen for signing, with its motions and ballots."""
     if paragraph_id is None:
         return None
-    paragraph = minutes.paragraph(session, paragraph_id)
-    version = minutes.current_version(
+    paragraph = minutes.get_paragraph(session, paragraph_id)
+    version = minutes.find_current_version(
         session, paragraph.meeting_id, paragraph_id
-    ) or minutes.current_version(session, paragraph.meeting_id)
+    ) or minutes.find_current_version(session, paragraph.meeting_id)
     rows = version.data["paragrafer"] if version else ()
     return next((row for row in rows if row["tal"] == paragraph.number), None)

@@ -25,7 +25,7 @@ from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.corrections import services as corrections
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.facts import WRITING_STATES
-from app.meetings.minutes.domain.terms import ATTESTED, anchor
+from app.meetings.minutes.domain.terms import ATTESTED, label_to_anchor
 from app.meetings.minutes.forms.rulings import RulingFields
 
 pages = Blueprint("matters", __name__, url_prefix="/sammantraden/beslut/arende/<int:case_id>")
@@ -56,10 +56,12 @@ def find_paragraph_url(session: Session, case_id: int | None) -> str | None:
 def _signed_url(session: Session, signed: DecisionRecorded) -> str | None:
     if signed.paragraph_id is None:
         return None
-    paragraph = minutes.paragraph(session, signed.paragraph_id)
-    meeting = agenda_queries.meeting(session, paragraph.meeting_id)
+    paragraph = minutes.get_paragraph(session, signed.paragraph_id)
+    meeting = agenda_queries.get_meeting(session, paragraph.meeting_id)
     if meeting.state in ATTESTED:
-        return url_for("minutes.read", day=meeting.day, _anchor=anchor(signed.paragraph_label))
+        return url_for(
+            "minutes.read", day=meeting.day, _anchor=label_to_anchor(signed.paragraph_label)
+        )
     return url_for("minutes.immediate", day=meeting.day, number=paragraph.number)
 
 
@@ -111,8 +113,8 @@ def _load(case_id: int, record_id: int) -> tuple[Matter, DecisionRecorded]:
     session = db.session()
     matter, signed = stating.load_signed(session, case_id, record_id)
     if signed.paragraph_id is not None:
-        meeting_id = minutes.paragraph(session, signed.paragraph_id).meeting_id
-        authorize(READ_MEETINGS, agenda_queries.meeting(session, meeting_id))
+        meeting_id = minutes.get_paragraph(session, signed.paragraph_id).meeting_id
+        authorize(READ_MEETINGS, agenda_queries.get_meeting(session, meeting_id))
     return matter, signed
 
 

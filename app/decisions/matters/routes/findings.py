@@ -24,7 +24,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.corrections import services as corrections
 from app.meetings.minutes.domain.facts import WRITING_STATES
-from app.meetings.minutes.domain.terms import anchor
+from app.meetings.minutes.domain.terms import label_to_anchor
 
 pages = Blueprint("findings", __name__, url_prefix="/sammantraden/beslut/kontroll")
 
@@ -96,10 +96,10 @@ def review(key: str) -> ViewResponse:
 def _build_url(
     session: Session, meeting_id: int, number: int | None, signed: DecisionRecorded | None
 ) -> str:
-    meeting = agenda_queries.meeting(session, meeting_id)
+    meeting = agenda_queries.get_meeting(session, meeting_id)
     if meeting.state in WRITING_STATES and number:
         return url_for("minutes.immediate", day=meeting.day, number=number)
-    place = anchor(signed.paragraph_label) if signed else None
+    place = label_to_anchor(signed.paragraph_label) if signed else None
     return url_for("minutes.read", day=meeting.day, _anchor=place)
 
 

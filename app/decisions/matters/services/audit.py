@@ -24,7 +24,7 @@ from app.kernel.jobs import worker
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes
-from app.meetings.minutes.domain.terms import label
+from app.meetings.minutes.domain.terms import format_label
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,15 +77,15 @@ def _describe(session: Session, key: str, doubt: Doubt) -> Finding:
     sentence, case_id = " ".join(doubt.sentence.split()), doubt.case_id
     finding = Finding(key, doubt.kind, doubt.invariant, sentence, case_id, doubt.paragraph_id)
     if doubt.paragraph_id is not None:
-        paragraph = minutes.paragraph(session, doubt.paragraph_id)
-        meeting = agenda_queries.meeting(session, paragraph.meeting_id)
+        paragraph = minutes.get_paragraph(session, doubt.paragraph_id)
+        meeting = agenda_queries.get_meeting(session, paragraph.meeting_id)
         year = meeting.held_on.year
         pattern = organisation.get_charter(session).get_paragraph_pattern(meeting.body_id, year)
         finding = replace(
             finding,
             case_number=meeting.case.number,
             title=paragraph.heading,
-            paragraph=label(pattern, paragraph.number or 0, year),
+            paragraph=format_label(pattern, paragraph.number or 0, year),
             meeting_on=meeting.held_on,
             body=meeting.body.name,
         )

@@ -17,7 +17,7 @@ from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.decision import list_returning
 from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.terms import ATTESTED, ClauseSource, Weight
+from app.meetings.minutes.domain.terms import ATTESTED, ClauseSource, Severity
 from app.meetings.minutes.services import returning
 
 
@@ -37,7 +37,7 @@ def list_violations(session: Session) -> list[Violation]:
         if matter := find_matter(session, case_id):
             violations += check_matter(matter)
     for meeting_id in queries.list_locked_meetings(session):
-        violations += check_minutes(session, minutes.minutes_whole(session, meeting_id))
+        violations += check_minutes(session, minutes.load_minutes(session, meeting_id))
     return violations
 
 
@@ -135,7 +135,7 @@ def check_minutes(session: Session, facts: MinutesFacts) -> Iterator[Violation]:
 def _check_paragraph(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[tuple[str, str]]:
     """Check that the decision follows the winner (I4) of questions that could be put (I5)."""
     for problem in decision_problems(facts, paragraph, even_if_locked=True):
-        if problem.weight is Weight.ERROR:
+        if problem.weight is Severity.ERROR:
             yield "I5" if problem.code == "freeze.question_unknown" else "I4", problem.sentence
 
 
@@ -145,10 +145,10 @@ def _waits_once(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts
         return True
     parts = list_returning(facts, paragraph)
     queued = [
-        agenda_queries.matter_from(session, returning.name_source(paragraph, number))
+        agenda_queries.find_matter_by_source(session, returning.name_source(paragraph, number))
         for number in range(1, len(parts) + 1)
     ]
-    record_id = minutes.paragraph(session, paragraph.id).record_id
+    record_id = minutes.get_paragraph(session, paragraph.id).record_id
     rows = queries.list_applied(session, paragraph.case_id) if paragraph.case_id else ()
     is_postponed = paragraph.ruling is not None and paragraph.ruling.verdict.postpones
     if is_postponed and any(row.record_id == record_id for row in rows):

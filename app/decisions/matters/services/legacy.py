@@ -26,7 +26,7 @@ from app.meetings.corrections import queries as corrections
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain import endings
 from app.meetings.minutes.domain.endings import Ending
-from app.meetings.minutes.domain.terms import Outcome, label
+from app.meetings.minutes.domain.terms import Outcome, format_label
 
 _TAKING_NOTE = frozenset({endings.NOTED_CLAUSE, endings.FILED_CLAUSE})
 _SETTING_ASIDE = endings.RETURNS | {Outcome.WITHDRAWN}
@@ -55,12 +55,12 @@ def list_doubts(session: Session) -> list[Doubt]:
 def _check_assignments(session: Session) -> Iterator[Doubt]:
     for entry, paragraph_id in list_altered_assignments(session):
         sentence = f"Ett uppdrag ändrades vid justeringen: {entry.actor_name} {entry.sentence}."
-        where = (minutes.paragraph(session, paragraph_id).case_id, paragraph_id)
+        where = (minutes.get_paragraph(session, paragraph_id).case_id, paragraph_id)
         yield Doubt(FindingKind.ASSIGNMENT, "I7", sentence, *where, entry.id)
     given = {
         r.paragraph_id: r.case_id for r in assignments.commissions(session) if not r.clause_key
     }
-    for paragraph_id, rows in corrections.of_paragraphs(session, given).items():
+    for paragraph_id, rows in corrections.map_corrections_by_paragraph(session, given).items():
         for row in rows:
             sentence = f"Rättelse {row.number} ändrar paragrafen, men inte dess uppdrag."
             where = (given[paragraph_id], paragraph_id)
@@ -75,7 +75,7 @@ def _check_reports(session: Session) -> Iterator[Doubt]:
     charter = organisation.get_charter(session)
     for assignment, paragraph, meeting in list_reported_at_meetings(session):
         day = meeting.held_on
-        name = label(
+        name = format_label(
             charter.get_paragraph_pattern(meeting.body_id, day.year),
             paragraph.number or 0,
             day.year,
@@ -127,11 +127,13 @@ def _check_paragraph(matter: Matter, effect: Effect, signed: DecisionRecorded) -
             "beslut som gäller."
         )
         yield Doubt(FindingKind.DELIBERATION, "I4", sentence, *where)
-    is_set_aside = minutes.paragraph(session, paragraph_id).outcome in _SETTING_ASIDE
+    is_set_aside = minutes.get_paragraph(session, paragraph_id).outcome in _SETTING_ASIDE
     if is_set_aside and not effect.ruling.verdict.postpones:
         sentence = "Enligt paragrafens utfall avgjordes inte hela ärendet, men ett beslut gäller."
         yield Doubt(FindingKind.OTHER_OUTCOME, "I4", sentence, *where)
-    for row in corrections.of_paragraphs(session, [paragraph_id]).get(paragraph_id, ()):
+    for row in corrections.map_corrections_by_paragraph(session, [paragraph_id]).get(
+        paragraph_id, ()
+    ):
         sentence = f"Rättelse {row.number} ändrar paragrafen, men inte det beslut som gäller."
         yield Doubt(FindingKind.CORRECTION, "I1", sentence, *where, row.id)
     if not matter.is_decided_by(signed.body_id):
@@ -182,7 +184,7 @@ def _check_later(matter: Matter, signed: DecisionRecorded) -> Iterator[Doubt]:
     only_takes_note = (
         set(_without_immediate(signed.clauses)) <= _TAKING_NOTE
         and not minutes.has_deliberation(session, paragraph_id)
-        and not corrections.of_paragraphs(session, [paragraph_id])
+        and not corrections.map_corrections_by_paragraph(session, [paragraph_id])
     )
     if matter.is_decided_by(signed.body_id) and not only_takes_note:
         sentence = (

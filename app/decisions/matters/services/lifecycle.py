@@ -49,7 +49,7 @@ def place(matter: Matter, *, actor: Actor, meeting_id: int, proposal: AgendaMatt
         DomainError: ``matter.meeting_begun``; ``meeting.agenda_closed``.
     """
     session = matter.session
-    if not matter.is_decided_by(agenda_queries.meeting(session, meeting_id).body_id):
+    if not matter.is_decided_by(agenda_queries.get_meeting(session, meeting_id).body_id):
         board = format_mid_sentence(organisation.get_board(session).name)
         ruled = proposal.ruling.clauses if proposal.ruling else ()
         advice = tuple(f"föreslå {board} att {text}" for text in ruled)
@@ -66,7 +66,7 @@ def place(matter: Matter, *, actor: Actor, meeting_id: int, proposal: AgendaMatt
         if each.ruling is None and not matter.is_decided_by(each.meeting.body_id)
     ]
     agenda_services.take_case_off_agenda(
-        session, actor, matter.case_id, keep=[meeting_id, *preparing]
+        session, actor, matter.case_id, keep_meeting_ids=[meeting_id, *preparing]
     )
     follow_treatments(session, actor, matter.case_id)
 
@@ -232,7 +232,7 @@ def on_corrected(
     session: Session, actor: Actor, paragraph_id: int, ruling: MatterRuling, cause: str
 ) -> None:
     """Apply the ruling of a signed rättelse; the §'s other att-satser are kept."""
-    case_id = minutes.paragraph(session, paragraph_id).case_id
+    case_id = minutes.get_paragraph(session, paragraph_id).case_id
     matter = find_matter(session, case_id)
     if matter is None:
         raise DomainError("matter.not_open")

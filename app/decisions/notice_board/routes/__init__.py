@@ -93,12 +93,12 @@ _ALL = "alla"  # in place of a board's id
 def _meeting(day: date, needed: Permission) -> tuple[Meeting, list[AttestedMinutes]]:
     """Return the meeting of a day and what is attested of it; 404 before that (rules O5, IMM)."""
     session = db.session()
-    found = agenda_queries.meeting_on(session, day)
+    found = agenda_queries.get_meeting_on(session, day)
     authorize(needed, found)
     versions = queries.attested_versions(session, found.id)
     if not versions:
         raise NotFound
-    return found, [minutes_services.attested_version(session, one) for one in versions]
+    return found, [minutes_services.build_attested_minutes(session, one) for one in versions]
 
 
 @pages.get("")
@@ -435,7 +435,7 @@ def _lack(session: Session, row: queries.WaitingBoard, href: str) -> PanelLack:
 def _label(session: Session, row: queries.WaitingBoard) -> str:
     """Return "§ 62", as the body calls its §§ of that year (rule NUM)."""
     pattern = organisation.get_charter(session).get_paragraph_pattern(row.body_id, row.held_on.year)
-    return terms.label(pattern, row.number or 0, row.held_on.year)
+    return terms.format_label(pattern, row.number or 0, row.held_on.year)
 
 
 def _link(posting: Posting, href: str, period: domain.AppealPeriod, *, asked: bool) -> PanelLink:

@@ -32,7 +32,7 @@ from app.kernel.database.audit_chain import Finding, Verification
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingEvent, MeetingState
-from app.meetings.agenda.services import step
+from app.meetings.agenda.services import transition_meeting
 from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.domain.freezing import AttestedMinutes
@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 def _note(
     session: Session, actor: Actor | None, meeting_id: int, action: str, sentence: str, **more: Any
 ) -> None:
-    meeting = agenda_queries.meeting(session, meeting_id)
+    meeting = agenda_queries.get_meeting(session, meeting_id)
     audit_log.Recorder("publication")(session, actor, meeting, action, sentence, **more)
 
 
@@ -137,7 +137,7 @@ def attested_of(
     version = next((one for one in found if one.paragraph_id == paragraph_id), None)
     if version is None:
         raise DomainError("attest.not_done")
-    return minutes_services.attested_version(session, version)
+    return minutes_services.build_attested_minutes(session, version)
 
 
 def register_posting(
@@ -270,7 +270,7 @@ def announced_sentence(session: Session, version_id: int) -> str:
 
 def find_last_day_to_appeal(session: Session, record_id: int) -> date | None:
     """Return the last day to appeal a decision, by its record; None while nobody can tell (K20)."""
-    version_id = minutes_queries.version_behind(session, record_id)
+    version_id = minutes_queries.find_version_id_of_record(session, record_id)
     return queries.appeal_period(session, version_id).last_day if version_id else None
 
 
@@ -337,7 +337,7 @@ def _step_when_on_every_board(
     session: Session, actor: Actor | None, minutes: AttestedMinutes
 ) -> None:
     session.flush()
-    meeting = agenda_queries.meeting(session, minutes.meeting_id)
+    meeting = agenda_queries.get_meeting(session, minutes.meeting_id)
     postings = queries.postings_about(session, minutes.meeting_id)
     if meeting.state is not MeetingState.ATTESTED or not postings:
         return
@@ -345,7 +345,9 @@ def _step_when_on_every_board(
         return
     if queries.appeal_period(session, postings[0].minutes_version_id).last_day is not None:
         sentence = "registrerade att justeringen är anslagen på alla anslagstavlor"
-        step(session, actor=actor, meeting=meeting, event=MeetingEvent.POST, sentence=sentence)
+        transition_meeting(
+            session, actor=actor, meeting=meeting, event=MeetingEvent.POST, sentence=sentence
+        )
 
 
 Pauses = tuple[domain.Pause, ...]
@@ -496,14 +498,16 @@ def finish_when_all_are_down(session: Session, actor: Actor | None, meeting_id: 
     The notices of the whole minutes decide; those of §§ attested at once have their own (IMM).
     """
     session.flush()
-    meeting = agenda_queries.meeting(session, meeting_id)
+    meeting = agenda_queries.get_meeting(session, meeting_id)
     postings = queries.postings_about(session, meeting_id)
     newest = {one.notice_board_id: one for one in postings}.values()
     if meeting.state is not MeetingState.POSTED or not newest:
         return
     if all(one.taken_down_at is not None and one.broken_at is None for one in newest):
         sentence = "avslutade ärendegången: överklagandetiden är slut och anslaget är nedtaget"
-        step(session, actor=actor, meeting=meeting, event=MeetingEvent.FINISH, sentence=sentence)
+        transition_meeting(
+            session, actor=actor, meeting=meeting, event=MeetingEvent.FINISH, sentence=sentence
+        )
 
 
 read_at: Hook[[Session, Collection[int]], Mapping[int, PanelLink]] = Hook()

@@ -52,8 +52,8 @@ def board_address() -> str:
 
 def attested_behind(session: Session, posting: Posting) -> AttestedMinutes:
     """Return the attested minutes, or the § attested at once, that a notice is about."""
-    version = minutes_queries.version(session, posting.minutes_version_id)
-    return minutes_services.attested_version(session, version)
+    version = minutes_queries.get_version(session, posting.minutes_version_id)
+    return minutes_services.build_attested_minutes(session, version)
 
 
 def shown(session: Session, posting: Posting) -> domain.Shown | None:
@@ -173,7 +173,7 @@ def render_proof(session: Session, day: date, _paragraph: int | None) -> files.R
     Raises:
         DomainError: ``posting.nothing_posted``.
     """
-    meeting = agenda_queries.meeting_on(session, day)
+    meeting = agenda_queries.get_meeting_on(session, day)
     postings = queries.postings_about(session, meeting.id)
     file = postings[-1].proof if postings else None
     if file is None:

@@ -106,24 +106,24 @@ class MeetingFacts:
     recipients: int = 0
 
 
-def _has_items(facts: MeetingFacts) -> str | None:
+def _check_has_items(facts: MeetingFacts) -> str | None:
     return None if facts.items else "meeting.no_items"
 
 
-def _has_recipients(facts: MeetingFacts) -> str | None:
+def _check_has_recipients(facts: MeetingFacts) -> str | None:
     return None if facts.recipients else "meeting.no_recipients"
 
 
 _S, _E = MeetingState, MeetingEvent
-_SUMMON = (_has_items, _has_recipients)
+_SUMMON_GUARDS = (_check_has_items, _check_has_recipients)
 
 MEETING_MACHINE: StateMachine[MeetingState, MeetingEvent, MeetingFacts] = StateMachine(
     "meeting",
     _S.PLANNED,
     [
         Transition(_S.PLANNED, _E.BEGIN_AGENDA, _S.DRAFTING),
-        Transition(_S.DRAFTING, _E.SUMMON, _S.SUMMONED, _SUMMON),
-        Transition(_S.SUMMONED, _E.SUMMON, _S.SUMMONED, _SUMMON),
+        Transition(_S.DRAFTING, _E.SUMMON, _S.SUMMONED, _SUMMON_GUARDS),
+        Transition(_S.SUMMONED, _E.SUMMON, _S.SUMMONED, _SUMMON_GUARDS),
         Transition(_S.SUMMONED, _E.OPEN, _S.IN_SESSION),
         Transition(_S.DRAFTING, _E.RECORD_HELD, _S.IN_SESSION),
         Transition(_S.IN_SESSION, _E.CLOSE, _S.MINUTES_DRAFTING),
@@ -224,32 +224,32 @@ def last_summons_day(meeting_day: date, summons_days: int) -> date:
     return meeting_day - timedelta(days=summons_days)
 
 
-def agenda_is_shared(state: MeetingState, calendar_sequence: int) -> bool:
+def is_agenda_shared(state: MeetingState, calendar_sequence: int) -> bool:
     """Return whether people outside the office may read the agenda; not a draft (rule O5)."""
     if state in UNSENT | {MeetingState.CANCELLED}:
         return calendar_sequence > 0  # a cancellation followed a summons, which is still read
     return True
 
 
-def check_link(link: str) -> str:
+def validate_digital_link(link: str) -> str:
     """Return the link; raises DomainError on ``digital_link`` unless it is a web URL."""
     if link and not re.fullmatch(r"https?://[^\s<>\"]+", link):
         raise DomainError("meeting.link_unreadable", field="digital_link")
     return link
 
 
-def summons_is_late(meeting_day: date, sent_day: date, summons_days: int) -> bool:
+def is_summons_late(meeting_day: date, sent_day: date, summons_days: int) -> bool:
     """Return whether a summons sent on ``sent_day`` misses the notice period (rule SUM)."""
     return sent_day > last_summons_day(meeting_day, summons_days)
 
 
-_DAY = 24 * 60
+_MINUTES_PER_DAY = 24 * 60
 # An end time before the start time means the next day, if it is at most this much later.
-_NIGHT = 12 * 60
-_LONGEST = timedelta(days=14)
+_MAX_OVERNIGHT_MINUTES = 12 * 60
+_MAX_MEETING_LENGTH = timedelta(days=14)
 
 
-def minutes_after(first: time, later: time) -> int | None:
+def minutes_between(first: time, later: time) -> int | None:
     """Return the minutes from one time to a later one, or None if it is not later.
 
     A time past midnight counts as later when it is at most twelve hours away.
@@ -257,7 +257,9 @@ def minutes_after(first: time, later: time) -> int | None:
     minutes = (later.hour - first.hour) * 60 + later.minute - first.minute
     if minutes >= 0:
         return minutes
-    return minutes + _DAY if minutes + _DAY <= _NIGHT else None
+    return (
+        minutes + _MINUTES_PER_DAY if minutes + _MINUTES_PER_DAY <= _MAX_OVERNIGHT_MINUTES else None
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -278,15 +280,15 @@ class Hours:
         Raises:
             DomainError: on ``ends_at`` or ``ends_on`` when they end before they begin.
         """
-        if ends_on is not None and not held_on <= ends_on <= held_on + _LONGEST:
+        if ends_on is not None and not held_on <= ends_on <= held_on + _MAX_MEETING_LENGTH:
             raise DomainError("meeting.ends_another_time", field="ends_on")
         if ends_on in {None, held_on}:
-            if ends_at == starts_at or minutes_after(starts_at, ends_at) is None:
+            if ends_at == starts_at or minutes_between(starts_at, ends_at) is None:
                 raise DomainError("meeting.ends_before_start", field="ends_at")
             ends_on = held_on + timedelta(days=1) if ends_at < starts_at else None
         return cls(held_on, starts_at, ends_at, ends_on)
 
-    def as_it_was(
+    def with_actual_times(
         self, opened_at: time | None, closed_at: time | None, closed_on: date | None
     ) -> Hours:
         """Return the actual hours, using the planned start or end where none is recorded."""
@@ -305,8 +307,10 @@ class Hours:
         """Whether the meeting spans several days, rather than just running past midnight."""
         if self.ends_on is None:
             return False
-        night = self.ends_at < self.starts_at and minutes_after(self.starts_at, self.ends_at)
-        return not night or self.ends_on != self.held_on + timedelta(days=1)
+        is_overnight = self.ends_at < self.starts_at and minutes_between(
+            self.starts_at, self.ends_at
+        )
+        return not is_overnight or self.ends_on != self.held_on + timedelta(days=1)
 
     @property
     def other_day(self) -> date | None:
@@ -325,8 +329,13 @@ class Hours:
         last = format_day(self.last_day)
         if not self.several_days:
             return format_day(self.held_on)
-        same = self.held_on.year == self.last_day.year, self.held_on.month == self.last_day.month
-        pattern = "d" if all(same) else "d MMMM" if same[0] else "d MMMM y"
+        same_year_and_month = (
+            self.held_on.year == self.last_day.year,
+            self.held_on.month == self.last_day.month,
+        )
+        pattern = (
+            "d" if all(same_year_and_month) else "d MMMM" if same_year_and_month[0] else "d MMMM y"
+        )
         return f"{format_day(self.held_on, pattern)}–{last}"
 
     @property
@@ -334,7 +343,7 @@ class Hours:
         """The length of the meeting in minutes."""
         return int((self.ends - self.begins).total_seconds() // 60)
 
-    def ahead(self, now: datetime) -> bool:
+    def ends_after(self, now: datetime) -> bool:
         """Return whether the meeting ends after ``now``, given in Swedish local time."""
         return self.ends > now
 
@@ -370,7 +379,7 @@ class Hours:
         return f"{span} nästa dag" if self.ends_on else span
 
 
-def day_in_words(day: date) -> str:
+def format_day_with_weekday(day: date) -> str:
     """Return "fredag den 24 februari 2017"."""
     return format_day(day, "EEEE 'den' d MMMM y")
 

@@ -42,7 +42,7 @@ class StandingPart(StrEnum):
 
 
 # Patterns for the charter's standing headings; the first match wins.
-_STANDING = (
+_STANDING_PATTERNS = (
     (r"öppn", StandingPart.OPENING),
     (r"dagordning", StandingPart.AGENDA),
     (r"justerare|justera", StandingPart.ATTESTERS),
@@ -58,14 +58,27 @@ _STANDING_KINDS = {
     StandingPart.OTHER_QUESTIONS: ItemKind.INFORMATION,
     StandingPart.CLOSING: ItemKind.INFORMATION,
 }
-_FEW = ("en", "två", "tre", "fyra", "fem", "sex", "sju", "åtta", "nio", "tio", "elva", "tolv")
-_PREVIOUS = re.compile(
+_NUMBER_WORDS = (
+    "en",
+    "två",
+    "tre",
+    "fyra",
+    "fem",
+    "sex",
+    "sju",
+    "åtta",
+    "nio",
+    "tio",
+    "elva",
+    "tolv",
+)
+_PREVIOUS_MINUTES_CLAUSE = re.compile(
     r"lägga (protokollet från den \d{1,2} \w+ \d{4}(?: kl\. \d\d\.\d\d)?|föregående protokoll)"
     r" till handlingarna"
 )
-_COUNTS = dict(enumerate(_FEW, start=1))
+_WORDS_BY_NUMBER = dict(enumerate(_NUMBER_WORDS, start=1))
 
-_OWN_NUMBER = re.compile(
+_LEADING_NUMBER = re.compile(
     r"^(?:(?:§+\s*\d+(?:/\d+)?\s?[.:,–-]?|\d{1,2}[.)])\s+(?=\S)"
     r"|(?:\d+\s?§|(?:[Pp]aragraf|[Pp]unkt|[Ää]rende|[Nn]r)\s\d{1,3}\s?[.:,–-]?)\s+(?=[A-ZÅÄÖ]))"
 )
@@ -86,12 +99,12 @@ class ItemDetails:
     secrecy: str = ""
 
 
-def election_words(details: ItemDetails) -> str:
+def describe_election(details: ItemDetails) -> str:
     """Return "Väljs: två justerare, för 2017": what is elected, how many and for what term."""
-    of, count, term = details.election_of, details.election_count, details.election_term
-    what = f"{_COUNTS.get(count, str(count))} {of}" if count else of
-    what = re.sub(r"^en (?=\w*(?:ombud|biträde|utskott|presidium)\b)", "ett ", what)
-    return f"Väljs: {what}{f', {term}' if term else ''}" if of else ""
+    position, count, term = details.election_of, details.election_count, details.election_term
+    elected = f"{_WORDS_BY_NUMBER.get(count, str(count))} {position}" if count else position
+    elected = re.sub(r"^en (?=\w*(?:ombud|biträde|utskott|presidium)\b)", "ett ", elected)
+    return f"Väljs: {elected}{f', {term}' if term else ''}" if position else ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,151 +117,169 @@ class StandingItem:
     clauses: tuple[str, ...]
 
 
-def standing_of(heading: str) -> StandingPart:
+def classify_standing_heading(heading: str) -> StandingPart:
     """Return which standing part (opening, closing, ...) a charter heading denotes."""
     lowered = heading.casefold()
-    found = (part for sign, part in _STANDING if re.search(sign, lowered))
-    return next(found, StandingPart.NONE)
+    matching_parts = (part for pattern, part in _STANDING_PATTERNS if re.search(pattern, lowered))
+    return next(matching_parts, StandingPart.NONE)
 
 
-def named(held: Sequence[tuple[date, time]]) -> tuple[str, ...]:
+def format_meeting_dates(meeting_starts: Sequence[tuple[date, time]]) -> tuple[str, ...]:
     """Return "den 24 februari 2017" for each meeting, with the time if two share a day."""
-    times = Counter(day for day, _ in held)
+    meetings_per_day = Counter(day for day, _ in meeting_starts)
     return tuple(
-        f"den {format_day(day)}" + (f" kl. {starts_at:%H.%M}" if times[day] > 1 else "")
-        for day, starts_at in held
+        f"den {format_day(day)}" + (f" kl. {starts_at:%H.%M}" if meetings_per_day[day] > 1 else "")
+        for day, starts_at in meeting_starts
     )
 
 
-def standing_items(lines: str, previous: str) -> tuple[StandingItem, ...]:
+def build_standing_items(lines: str, previous_meeting: str) -> tuple[StandingItem, ...]:
     """Build the standing items that the charter lists, one per line.
 
     ``previous_meeting`` names the meeting whose minutes are to be filed, if known; see
     ``format_meeting_dates``.
     """
     headings = [line.strip() for line in lines.splitlines() if line.strip()]
-    return tuple(_standing_item(heading, previous) for heading in headings)
+    return tuple(_build_standing_item(heading, previous_meeting) for heading in headings)
 
 
-def _standing_item(heading: str, previous: str) -> StandingItem:
-    standing = standing_of(heading)
-    informs = standing is StandingPart.NONE and heading.casefold().startswith(("inform", "rapport"))
-    kind = ItemKind.INFORMATION if informs else _STANDING_KINDS.get(standing, ItemKind.DECISION)
-    return StandingItem(heading, standing, kind, usual_proposal(standing, previous))
+def _build_standing_item(heading: str, previous_meeting: str) -> StandingItem:
+    standing = classify_standing_heading(heading)
+    is_information = standing is StandingPart.NONE and heading.casefold().startswith(
+        ("inform", "rapport")
+    )
+    kind = (
+        ItemKind.INFORMATION if is_information else _STANDING_KINDS.get(standing, ItemKind.DECISION)
+    )
+    return StandingItem(heading, standing, kind, default_proposal(standing, previous_meeting))
 
 
-def usual_proposal(standing: StandingPart, previous: str) -> tuple[str, ...]:
+def default_proposal(standing: StandingPart, previous_meeting: str) -> tuple[str, ...]:
     """Return the default att-satser of a standing item, without the word "att"."""
     if standing is StandingPart.AGENDA:
         return ("godkänna dagordningen",)
     if standing is StandingPart.PREVIOUS_MINUTES:
-        minutes = f"protokollet från {previous}" if previous else "föregående protokoll"
+        minutes = (
+            f"protokollet från {previous_meeting}" if previous_meeting else "föregående protokoll"
+        )
         return (f"lägga {minutes} till handlingarna",)
     if standing is StandingPart.ATTESTERS:
         return ("utse en ledamot att tillsammans med ordföranden justera protokollet",)
     return ()
 
 
-def clean_heading(heading: str) -> str:
+def strip_heading_number(heading: str) -> str:
     """Remove a typed leading number from a heading; items and §§ are numbered by position."""
     text = heading.strip()
-    return _OWN_NUMBER.sub("", text, count=1) or text
+    return _LEADING_NUMBER.sub("", text, count=1) or text
 
 
-def follow_previous(clause: str, *, before: str, now: str, held: Collection[str]) -> str:
+def update_previous_minutes_clause(
+    clause: str, *, old_previous: str, new_previous: str, meeting_names: Collection[str]
+) -> str:
     """Point the default att-sats on the previous minutes at the new previous meeting.
 
     Only a clause that names ``old_previous``, or a meeting that is no longer held, changes. A
     custom wording is kept, and so is another meeting that somebody has chosen.
     """
-    if not _PREVIOUS.fullmatch(clause):
+    if not _PREVIOUS_MINUTES_CLAUSE.fullmatch(clause):
         return clause
-    chosen = {
-        usual_proposal(StandingPart.PREVIOUS_MINUTES, one)[0] for one in held if one != before
+    hand_picked_clauses = {
+        default_proposal(StandingPart.PREVIOUS_MINUTES, name)[0]
+        for name in meeting_names
+        if name != old_previous
     }
-    return clause if clause in chosen else usual_proposal(StandingPart.PREVIOUS_MINUTES, now)[0]
+    return (
+        clause
+        if clause in hand_picked_clauses
+        else default_proposal(StandingPart.PREVIOUS_MINUTES, new_previous)[0]
+    )
 
 
-def place_of_new(headings: Sequence[str], closing_headings: Sequence[str]) -> int:
+def index_for_new_item(headings: Sequence[str], closing_headings: Sequence[str]) -> int:
     """Return the index before which a new item goes: ahead of the fixed items at the end."""
     closing = {heading.casefold() for heading in closing_headings}
-    at = len(headings)
-    while at and headings[at - 1].casefold() in closing:
-        at -= 1
-    return at
+    index = len(headings)
+    while index and headings[index - 1].casefold() in closing:
+        index -= 1
+    return index
 
 
-def moved(order: Sequence[int], item_id: int, step: int) -> tuple[int, ...]:
+def move_in_order(order: Sequence[int], item_id: int, step: int) -> tuple[int, ...]:
     """Return the order with one item moved ``step`` places (-1 up, 1 down), as far as it goes."""
-    rest = [other for other in order if other != item_id]
-    at = max(0, min(len(rest), list(order).index(item_id) + step))
-    return (*rest[:at], item_id, *rest[at:])
+    other_ids = [other_id for other_id in order if other_id != item_id]
+    index = max(0, min(len(other_ids), list(order).index(item_id) + step))
+    return (*other_ids[:index], item_id, *other_ids[index:])
 
 
-def item_labels(subordinate: Sequence[bool], sent: Sequence[str] = ()) -> tuple[str, ...]:
+def compute_item_labels(
+    subordinate: Sequence[bool], sent_labels: Sequence[str] = ()
+) -> tuple[str, ...]:
     """Number the items 1, 2, 2 a, 2 b, 3; a subordinate item is lettered under the one before.
 
     ``sent_labels`` has each item's number in the summons, empty for an item added since. Those
     numbers are kept, and a new item is lettered under the one it follows ("4 a").
     """
-    if any(sent):
-        return _labels_after_summons(sent)
+    if any(sent_labels):
+        return _labels_after_summons(sent_labels)
     labels: list[str] = []
     number = letter = 0
-    for below in subordinate:
-        if below and number:
+    for is_subordinate in subordinate:
+        if is_subordinate and number:
             letter += 1
-            labels.append(f"{number} {_letters(letter)}")
+            labels.append(f"{number} {_number_to_letters(letter)}")
         else:
             number, letter = number + 1, 0
             labels.append(str(number))
     return tuple(labels)
 
 
-def _labels_after_summons(sent: Sequence[str]) -> tuple[str, ...]:
-    taken = set(sent)
-    above = next(label for label in sent if label)  # for what is put in before the first one
+def _labels_after_summons(sent_labels: Sequence[str]) -> tuple[str, ...]:
+    used_labels = set(sent_labels)
+    previous_label = next(
+        label for label in sent_labels if label
+    )  # for what is put in before the first one
     labels = []
-    for label in sent:
-        given = label or _next_letter(above.split()[0], taken)
-        taken.add(given)
-        labels.append(given)
-        above = given
+    for label in sent_labels:
+        assigned_label = label or _next_free_label(previous_label.split()[0], used_labels)
+        used_labels.add(assigned_label)
+        labels.append(assigned_label)
+        previous_label = assigned_label
     return tuple(labels)
 
 
-def _next_letter(number: str, taken: set[str]) -> str:
+def _next_free_label(number: str, used_labels: set[str]) -> str:
     letter = 1
-    while f"{number} {_letters(letter)}" in taken:
+    while f"{number} {_number_to_letters(letter)}" in used_labels:
         letter += 1
-    return f"{number} {_letters(letter)}"
+    return f"{number} {_number_to_letters(letter)}"
 
 
-def _letters(number: int) -> str:
+def _number_to_letters(number: int) -> str:
     """Return a, b … z, aa, ab for 1, 2 …."""
     text = ""
     while number:
-        number, rest = divmod(number - 1, 26)
-        text = chr(ord("a") + rest) + text
+        number, remainder = divmod(number - 1, 26)
+        text = chr(ord("a") + remainder) + text
     return text
 
 
-def starting_times(starts_at: time, minutes: Sequence[int | None]) -> tuple[str, ...]:
+def format_starting_times(starts_at: time, minutes: Sequence[int | None]) -> tuple[str, ...]:
     """Return "ca kl. 10.15" for every item that has planned minutes, and "" for the others.
 
     An item without planned minutes takes no time; the first one begins when the meeting does.
     """
-    at = datetime.combine(date.min, starts_at)
-    told = []
+    item_start = datetime.combine(date.min, starts_at)
+    labels = []
     for planned in minutes:
-        told.append(f"ca kl. {at:%H.%M}" if planned else "")
-        at += timedelta(minutes=planned or 0)
-    return tuple(told)
+        labels.append(f"ca kl. {item_start:%H.%M}" if planned else "")
+        item_start += timedelta(minutes=planned or 0)
+    return tuple(labels)
 
 
-def planned_beyond(room: int, minutes: Sequence[int | None]) -> int:
+def compute_overrun_minutes(available_minutes: int, minutes: Sequence[int | None]) -> int:
     """Return by how many minutes the items exceed the meeting's length; 0 or more."""
-    return max(0, sum(planned or 0 for planned in minutes) - room)
+    return max(0, sum(planned or 0 for planned in minutes) - available_minutes)
 
 
 class WaitingReason(StrEnum):

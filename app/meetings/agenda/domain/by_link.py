@@ -5,13 +5,13 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any
 
-LASTS = timedelta(days=30)  # after the meeting
-LARGEST_PACKET = 10_000_000  # a third larger in an e-mail, which most mail servers accept
+LINK_LIFETIME = timedelta(days=30)  # after the meeting
+MAX_PACKET_BYTES = 10_000_000  # a third larger in an e-mail, which most mail servers accept
 PACKET_WAIT = timedelta(minutes=15)  # then the e-mails are sent without it
 
 
-_CLOSED = "läses efter inloggning"
-_SHOWN_OF_ALL = ("id", "nr", "tid")
+_LOGIN_REQUIRED_TEXT = "läses efter inloggning"
+_NEVER_WITHHELD_KEYS = ("id", "nr", "tid")
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,36 +25,36 @@ class Withheld:
         return bool(self.items or self.files)
 
 
-def annexes_in(context: Mapping[str, Any]) -> list[Mapping[str, str]]:
+def list_summons_annexes(context: Mapping[str, Any]) -> list[Mapping[str, str]]:
     """Return every annex that a summons names."""
-    of_items = (annex for item in context.get("arenden", ()) for annex in item["bilagor"])
-    return [*of_items, *context.get("ovriga_bilagor", ())]
+    item_annexes = (annex for item in context.get("arenden", ()) for annex in item["bilagor"])
+    return [*item_annexes, *context.get("ovriga_bilagor", ())]
 
 
-def without(context: Mapping[str, Any], withheld: Withheld) -> dict[str, Any]:
+def redact_summons(context: Mapping[str, Any], withheld: Withheld) -> dict[str, Any]:
     """Return the summons context with withheld items and annexes reduced to their numbers.
 
     The list of changes names items and annexes, so it is removed too.
     """
 
-    def annexes(named: Iterable[Mapping[str, str]]) -> list[Mapping[str, str]]:
+    def redact_annexes(listed_annexes: Iterable[Mapping[str, str]]) -> list[Mapping[str, str]]:
         return [
-            {"nr": one["nr"], "text": f"Bilaga {one['nr']}, {_CLOSED}"}
-            if one.get("sha256") in withheld.files
-            else one
-            for one in named
+            {"nr": annex["nr"], "text": f"Bilaga {annex['nr']}, {_LOGIN_REQUIRED_TEXT}"}
+            if annex.get("sha256") in withheld.files
+            else annex
+            for annex in listed_annexes
         ]
 
-    def shown(item: Mapping[str, Any]) -> dict[str, Any]:
+    def redact_item(item: Mapping[str, Any]) -> dict[str, Any]:
         if item["id"] in withheld.items:
             emptied = {name: type(value)() for name, value in item.items()}
-            kept = {name: item.get(name) for name in _SHOWN_OF_ALL}
-            return emptied | kept | {"rubrik": f"Ärendet {_CLOSED}"}
-        return {**item, "bilagor": annexes(item["bilagor"])}
+            public_fields = {name: item.get(name) for name in _NEVER_WITHHELD_KEYS}
+            return emptied | public_fields | {"rubrik": f"Ärendet {_LOGIN_REQUIRED_TEXT}"}
+        return {**item, "bilagor": redact_annexes(item["bilagor"])}
 
     return {
         **context,
         "andringar": [] if withheld else context.get("andringar", []),
-        "arenden": [shown(item) for item in context.get("arenden", ())],
-        "ovriga_bilagor": annexes(context.get("ovriga_bilagor", ())),
+        "arenden": [redact_item(item) for item in context.get("arenden", ())],
+        "ovriga_bilagor": redact_annexes(context.get("ovriga_bilagor", ())),
     }

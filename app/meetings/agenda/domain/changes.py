@@ -26,46 +26,48 @@ _TIME_PARTS = (
     ("lank", "Länken till det digitala mötet är ändrad."),
 )
 COLUMNS = ("ledamoter", "ersattare", "ovriga", "for_kannedom")  # the lists of convened people
-_CALLED = ("sammankallande", *COLUMNS)
+_CONVENED_KEYS = ("sammankallande", *COLUMNS)
 
 
 def mark_changes(old: Context, new: Context) -> dict[int, str]:
     """Return "Nytt" or "Ändrat" by item id, for the items that differ from the earlier summons."""
-    earlier = _by_id(old)
+    old_items = _map_items_by_id(old)
     marks: dict[int, str] = {}
-    for item_id, item in _by_id(new).items():
-        if item_id not in earlier:
+    for item_id, item in _map_items_by_id(new).items():
+        if item_id not in old_items:
             marks[item_id] = "Nytt"
-        elif _changed_parts(earlier[item_id], item):
+        elif _list_changed_parts(old_items[item_id], item):
             marks[item_id] = "Ändrat"
     return marks
 
 
-def change_sentences(old: Context, new: Context) -> list[str]:
+def describe_changes(old: Context, new: Context) -> list[str]:
     """Return one Swedish sentence for each change since the earlier summons."""
     return [
-        *_time_sentences(old.get("tid", {}), new.get("tid", {})),
-        *_item_sentences(old, new),
-        *_called_sentences(old, new),
-        *_paper_sentences(old, new),
+        *_describe_time_changes(old.get("tid", {}), new.get("tid", {})),
+        *_describe_item_changes(old, new),
+        *_describe_convened_changes(old, new),
+        *_describe_annex_changes(old, new),
     ]
 
 
-def only_called_changed(old: Context, new: Context) -> bool:
+def only_convened_changed(old: Context, new: Context) -> bool:
     """Return whether the summonses differ only in who is convened."""
-    alike = old.get("sammankallande") == new.get("sammankallande")
-    return alike and change_sentences(old, new) == list(_called_sentences(old, new))
+    same_convener = old.get("sammankallande") == new.get("sammankallande")
+    return same_convener and describe_changes(old, new) == list(
+        _describe_convened_changes(old, new)
+    )
 
 
-def _by_id(context: Context) -> dict[int, Mapping[str, Any]]:
+def _map_items_by_id(context: Context) -> dict[int, Mapping[str, Any]]:
     return {int(item["id"]): item for item in context.get("arenden", ())}
 
 
-def _changed_parts(old: Mapping[str, Any], new: Mapping[str, Any]) -> list[str]:
-    return [word for name, word in _ITEM_PARTS if not _same(old.get(name), new.get(name))]
+def _list_changed_parts(old: Mapping[str, Any], new: Mapping[str, Any]) -> list[str]:
+    return [word for name, word in _ITEM_PARTS if not _is_same_part(old.get(name), new.get(name))]
 
 
-def _same(old: Any, new: Any) -> bool:
+def _is_same_part(old: Any, new: Any) -> bool:
     """Compare two parts of an item, ignoring annex fields that only one of them has."""
     if not (old and new and isinstance(old[0], Mapping) and "nr" in old[0]):
         return (old or "") == (new or "")
@@ -76,50 +78,50 @@ def _same(old: Any, new: Any) -> bool:
     )
 
 
-def _time_sentences(old: Mapping[str, str], new: Mapping[str, str]) -> Iterable[str]:
+def _describe_time_changes(old: Mapping[str, str], new: Mapping[str, str]) -> Iterable[str]:
     for name, sentence in _TIME_PARTS:
         if old.get(name, "") != new.get(name, ""):
             yield sentence.format(old=old.get(name) or "—", new=new.get(name) or "—")
 
 
-def _item_sentences(old: Context, new: Context) -> Iterable[str]:
-    earlier, later = _by_id(old), _by_id(new)
-    for item_id, item in later.items():
+def _describe_item_changes(old: Context, new: Context) -> Iterable[str]:
+    old_items, new_items = _map_items_by_id(old), _map_items_by_id(new)
+    for item_id, item in new_items.items():
         title = f"Ärende {item['nr']}, {item['rubrik']}"
-        if item_id not in earlier:
+        if item_id not in old_items:
             yield f"{title}, är nytt."
-        elif parts := _changed_parts(earlier[item_id], item):
-            yield f"{title}: {join_words(parts)} {_are(parts)}."
-    for item_id, item in earlier.items():
-        if item_id not in later:
+        elif parts := _list_changed_parts(old_items[item_id], item):
+            yield f"{title}: {join_words(parts)} {_inflect_changed(parts)}."
+    for item_id, item in old_items.items():
+        if item_id not in new_items:
             yield f"Ärendet {item['rubrik']} har utgått."
-    kept = [i for i in later if i in earlier]
-    if kept != [i for i in earlier if i in later]:
+    common_ids = [i for i in new_items if i in old_items]
+    if common_ids != [i for i in old_items if i in new_items]:
         yield "Ärendena tas upp i en annan ordning."
 
 
-def _are(parts: Sequence[str]) -> str:
+def _inflect_changed(parts: Sequence[str]) -> str:
     if parts[1:] or parts[0] in {"bilagorna", "punkterna"}:
         return "är ändrade"
     return "är ändrat" if parts[0].endswith(("et", "beslut")) else "är ändrad"
 
 
-def _called_sentences(old: Context, new: Context) -> Iterable[str]:
-    if any(old.get(name) != new.get(name) for name in _CALLED):
+def _describe_convened_changes(old: Context, new: Context) -> Iterable[str]:
+    if any(old.get(name) != new.get(name) for name in _CONVENED_KEYS):
         yield "Uppgifterna om vilka som är sammankallade är ändrade."
 
 
-def _paper_sentences(old: Context, new: Context) -> Iterable[str]:
-    papers = "ovriga_bilagor"
-    if papers in old and papers in new and old[papers] != new[papers]:
+def _describe_annex_changes(old: Context, new: Context) -> Iterable[str]:
+    key = "ovriga_bilagor"
+    if key in old and key in new and old[key] != new[key]:
         yield "Bilagorna utan ärende är ändrade."
 
 
-def since_read(read: Context, now: Context) -> Context:
+def mark_changes_since_read(last_read: Context, current: Context) -> Context:
     """Mark the items that changed since the summons that the user last read (rule SUM)."""
-    marks = mark_changes(read, now)
+    marks = mark_changes(last_read, current)
     items = [
         {**item, "andrad": f"{mark} sedan du läste" if (mark := marks.get(item["id"])) else ""}
-        for item in now.get("arenden", ())
+        for item in current.get("arenden", ())
     ]
-    return {**now, "arenden": items}
+    return {**current, "arenden": items}

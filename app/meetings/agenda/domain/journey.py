@@ -27,7 +27,7 @@ _STEPS: tuple[tuple[str, MeetingEvent | None], ...] = (
     ("Anslag", _E.POST),
     ("Klart", _E.FINISH),
 )
-_AT = {
+_STEP_INDEX_BY_STATE = {
     _S.PLANNED: 0,
     _S.DRAFTING: 1,
     _S.SUMMONED: 3,
@@ -40,36 +40,42 @@ _AT = {
 }
 
 
-def steps(
+def build_steps(
     state: MeetingState,
     *,
     planned_on: date | None,
     held_on: date,
     summons_days: int | None,
-    taken: Mapping[MeetingEvent, date],
+    event_days: Mapping[MeetingEvent, date],
 ) -> tuple[Step, ...]:
     """Build the eight steps of the stepper; ``event_days`` has each event's latest date."""
     if state is _S.CANCELLED:
-        return _cancelled_steps(planned_on, taken)
-    known: dict[str, date | None] = {"Planerat": planned_on, "Sammanträde": held_on}
-    at = _AT[state]
-    made = []
+        return _build_cancelled_steps(planned_on, event_days)
+    fixed_days: dict[str, date | None] = {"Planerat": planned_on, "Sammanträde": held_on}
+    current_index = _STEP_INDEX_BY_STATE[state]
+    stepper = []
     for number, (label, event) in enumerate(_STEPS):
-        place = "done" if number < at else "current" if number == at else "coming"
-        day = known.get(label) or (taken.get(event) if event else None)
-        late_day = False
+        step_state = (
+            "done" if number < current_index else "current" if number == current_index else "coming"
+        )
+        day = fixed_days.get(label) or (event_days.get(event) if event else None)
+        is_deadline = False
         if label == "Kallelse" and day is None and summons_days is not None:
-            day, late_day = domain.last_summons_day(held_on, summons_days), True
-        shown = day if place == "done" or late_day or label in known or state is _S.POSTED else None
-        made.append(Step(label, place, shown, at_latest=late_day))
-    return tuple(made)
+            day, is_deadline = domain.last_summons_day(held_on, summons_days), True
+        displayed_day = (
+            day
+            if step_state == "done" or is_deadline or label in fixed_days or state is _S.POSTED
+            else None
+        )
+        stepper.append(Step(label, step_state, displayed_day, at_latest=is_deadline))
+    return tuple(stepper)
 
 
-def _cancelled_steps(
-    planned_on: date | None, taken: Mapping[MeetingEvent, date]
+def _build_cancelled_steps(
+    planned_on: date | None, event_days: Mapping[MeetingEvent, date]
 ) -> tuple[Step, ...]:
     """Build a cancelled meeting's steps: done up to the cancellation, the rest skipped."""
-    days = {label: taken.get(event) if event else None for label, event in _STEPS}
+    days = {label: event_days.get(event) if event else None for label, event in _STEPS}
     days["Planerat"] = planned_on
     return tuple(
         Step(label, "done" if days[label] else "skipped", days[label]) for label, _ in _STEPS
@@ -167,7 +173,7 @@ def awaits_record(state: MeetingState, last_day: date, today: date) -> bool:
     return state in domain.UNSENT and last_day < today
 
 
-LEAD = NextStep(
+LEAD_MEETING = NextStep(
     "Öppna ordförandeläget",
     "minutes.lead",
     "Ett ärende i taget, med yrkanden och förslag till ordalydelse.",
@@ -179,14 +185,16 @@ def can_be_led(state: MeetingState, held_on: date, today: date) -> bool:
     return state is _S.IN_SESSION or (state is _S.SUMMONED and held_on == today)
 
 
-def next_step(state: MeetingState, *, office: bool, called_off: bool = False) -> NextStep | None:
+def next_step(
+    state: MeetingState, *, is_office: bool, cancellation_sent: bool = False
+) -> NextStep | None:
     """Return the meeting's next step, for the office or for a reader.
 
     ``cancellation_sent`` means that the latest notice sent was a cancellation.
     """
-    if called_off and office and state is _S.DRAFTING:
+    if cancellation_sent and is_office and state is _S.DRAFTING:
         return _SUMMON_AGAIN
-    return (_OFFICE_NEXT if office else _READERS_NEXT).get(state)
+    return (_OFFICE_NEXT if is_office else _READERS_NEXT).get(state)
 
 
 @dataclass(frozen=True, slots=True)
@@ -233,83 +241,102 @@ class AgendaFacts:
     unsummoned: Sequence[str] = ()  # people convened after the summons was sent
 
 
-def lacks(facts: AgendaFacts) -> tuple[Lack, ...]:
+def check_before_meeting(facts: AgendaFacts) -> tuple[Lack, ...]:
     """List what is missing before the meeting, most urgent first; nothing once it has begun."""
     if facts.state not in domain.AGENDA_OPEN:
         return ()
     if awaits_record(facts.state, facts.held_on, facts.today):
-        return tuple(_regulars(facts))
-    late = () if facts.state is _S.SUMMONED else _late(facts, "summons", "")
-    return (*late, *_regulars(facts), *_on_paper(facts), *_items(facts), *_changed(facts))
-
-
-def before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
-    """List what to fix before the summons is sent, most urgent first (rule SUM)."""
-    found = (
-        *(() if facts.state is _S.SUMMONED else _late(facts, "send", ". Den kan skickas ändå")),
-        *_time_and_place(facts),
-        *_annexes(facts),
-        *_addresses(facts),
-        *_regulars(facts),
-        *_items(facts),
+        return tuple(_check_has_regulars(facts))
+    late = () if facts.state is _S.SUMMONED else _check_summons_deadline(facts, "summons", "")
+    return (
+        *late,
+        *_check_has_regulars(facts),
+        *_check_paper_recipients(facts),
+        *_check_items(facts),
+        *_check_changes_since_summons(facts),
     )
-    return tuple(sorted(found, key=lambda lack: _PRESSING.get(lack.kind, 2)))
+
+
+def check_before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
+    """List what to fix before the summons is sent, most urgent first (rule SUM)."""
+    findings = (
+        *(
+            ()
+            if facts.state is _S.SUMMONED
+            else _check_summons_deadline(facts, "send", ". Den kan skickas ändå")
+        ),
+        *_check_time_and_place(facts),
+        *_check_mentioned_annexes(facts),
+        *_check_email_addresses(facts),
+        *_check_has_regulars(facts),
+        *_check_items(facts),
+    )
+    return tuple(sorted(findings, key=lambda lack: _URGENCY_BY_KIND.get(lack.kind, 2)))
 
 
 def summarize_before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
     """Like ``check_before_sending``, with one line for all decisions that lack a proposal."""
-    bare = [
+    without_proposal = [
         item for item in facts.items if item.kind is ItemKind.DECISION and not item.has_proposal
     ]
-    if not bare:
-        return before_sending(facts)
-    items = [replace(item, has_proposal=True) if item in bare else item for item in facts.items]
-    text = f"Ärende {join_words(item.label for item in bare)} har inget förslag till beslut"
-    return (*before_sending(replace(facts, items=items)), Lack(text, f"item:{bare[0].id}"))
+    if not without_proposal:
+        return check_before_sending(facts)
+    items = [
+        replace(item, has_proposal=True) if item in without_proposal else item
+        for item in facts.items
+    ]
+    text = (
+        f"Ärende {join_words(item.label for item in without_proposal)} har inget förslag "
+        "till beslut"
+    )
+    return (
+        *check_before_sending(replace(facts, items=items)),
+        Lack(text, f"item:{without_proposal[0].id}"),
+    )
 
 
-def _late(facts: AgendaFacts, place: str, more: str) -> Iterator[Lack]:
+def _check_summons_deadline(facts: AgendaFacts, place: str, suffix: str) -> Iterator[Lack]:
     """Yield a finding if the summons is late (rule SUM)."""
     days = facts.summons_days
-    if days is not None and domain.summons_is_late(facts.held_on, facts.today, days):
+    if days is not None and domain.is_summons_late(facts.held_on, facts.today, days):
         day = domain.last_summons_day(facts.held_on, days).isoformat()
-        yield Lack(f"Kallelsen skulle ha skickats senast {day}{more}", place, "late")
+        yield Lack(f"Kallelsen skulle ha skickats senast {day}{suffix}", place, "late")
 
 
-def _regulars(facts: AgendaFacts) -> Iterator[Lack]:
+def _check_has_regulars(facts: AgendaFacts) -> Iterator[Lack]:
     if not facts.regulars:
         yield Lack("Ingen ledamot har ett uppdrag den dagen", "seats", "missing")
 
 
-def _on_paper(facts: AgendaFacts) -> Iterator[Lack]:
-    if number := len(facts.without_address):
-        who = pluralize(number, "En person", "personer")
-        yield Lack(f"{who} saknar e-postadress och får kallelsen på papper", "invitees")
+def _check_paper_recipients(facts: AgendaFacts) -> Iterator[Lack]:
+    if count := len(facts.without_address):
+        subject = pluralize(count, "En person", "personer")
+        yield Lack(f"{subject} saknar e-postadress och får kallelsen på papper", "invitees")
 
 
-def _items(facts: AgendaFacts) -> Iterator[Lack]:
+def _check_items(facts: AgendaFacts) -> Iterator[Lack]:
     if not facts.items:
         yield Lack("Dagordningen är tom", "agenda", "missing")
     elif all(item.fixed for item in facts.items):
         yield Lack("Dagordningen har bara de fasta ärendena", "agenda")
     for item in facts.items:
-        what, place = f"Ärende {item.label}", f"item:{item.id}"
+        item_name, place = f"Ärende {item.label}", f"item:{item.id}"
         if item.numbered:
-            text = f"{what} ser ut att ha ett personnummer i rubriken. Skriv om den"
+            text = f"{item_name} ser ut att ha ett personnummer i rubriken. Skriv om den"
             yield Lack(text, place)
         if item.kind is ItemKind.DECISION and not item.has_proposal:
-            yield Lack(f"{what} har inget förslag till beslut", place)
+            yield Lack(f"{item_name} har inget förslag till beslut", place)
         if item.kind is ItemKind.ELECTION and not (item.elects or item.has_proposal):
-            yield Lack(f"{what} säger inte vad valet gäller", place)
+            yield Lack(f"{item_name} säger inte vad valet gäller", place)
 
 
-def _changed(facts: AgendaFacts) -> Iterator[Lack]:
+def _check_changes_since_summons(facts: AgendaFacts) -> Iterator[Lack]:
     if facts.state is not _S.SUMMONED:
         return
-    new = facts.unsummoned
-    if new:
-        who = new[0] if len(new) == 1 else f"{len(new)} personer"
-        text = f"{who} har inte fått någon kallelse. Skicka en reviderad kallelse"
+    unsummoned = facts.unsummoned
+    if unsummoned:
+        subject = unsummoned[0] if len(unsummoned) == 1 else f"{len(unsummoned)} personer"
+        text = f"{subject} har inte fått någon kallelse. Skicka en reviderad kallelse"
         yield Lack(text, "summons")
     elif facts.changed_since:
         text = "Något har ändrats sedan kallelsen skickades. Skicka en reviderad kallelse"
@@ -320,50 +347,50 @@ _NAMES_AN_ANNEX = re.compile(
     r"\b(?:bilaga|bilagan|bilagor|bilagorna|bifogas|bifogad|bifogat)\b", re.IGNORECASE
 )
 _MIDNIGHT = time(0)
-_PRESSING = {"missing": 0, "late": 1}
+_URGENCY_BY_KIND = {"missing": 0, "late": 1}
 
 
-def _time_and_place(facts: AgendaFacts) -> Iterator[Lack]:
+def _check_time_and_place(facts: AgendaFacts) -> Iterator[Lack]:
     if not facts.place.strip():
         yield Lack("Platsen är inte ifylld", "edit", "missing")
     if facts.starts_at == _MIDNIGHT:
         yield Lack("Klockslaget är inte ifyllt", "edit", "missing")
 
 
-def _annexes(facts: AgendaFacts) -> Iterator[Lack]:
+def _check_mentioned_annexes(facts: AgendaFacts) -> Iterator[Lack]:
     for item in facts.items:
         if not item.has_annex and _NAMES_AN_ANNEX.search(item.text):
             text = f"Ärende {item.label} nämner en bilaga, men ingen fil är tillagd"
             yield Lack(text, f"annexes:{item.id}")
 
 
-def _addresses(facts: AgendaFacts) -> Iterator[Lack]:
+def _check_email_addresses(facts: AgendaFacts) -> Iterator[Lack]:
     for person_id, name in facts.without_address:
         text = f"{name} saknar e-postadress och får kallelsen på papper"
         yield Lack(text, f"person:{person_id}")
 
 
-_NO_TEXT = {"id", "sekretess", "sha256", "dnr", "bilagor"}
+_UNSCANNED_KEYS = {"id", "sekretess", "sha256", "dnr", "bilagor"}
 
 
-def annex_files(papers: Iterable[Any]) -> dict[str, str]:
+def map_annex_names_by_sha256(annexes: Iterable[Any]) -> dict[str, str]:
     """Return each annex's display name ("Bilaga 1, title") by the SHA-256 of its file."""
-    return {paper.sha256: f"Bilaga {paper.number}, {paper.title}" for paper in papers}
+    return {annex.sha256: f"Bilaga {annex.number}, {annex.title}" for annex in annexes}
 
 
-def finds_in_summons(context: Mapping[str, Any]) -> Iterator[SensitiveFinding]:
+def scan_summons(context: Mapping[str, Any]) -> Iterator[SensitiveFinding]:
     """Yield the secrecy marks and personnummer found in a summons context."""
     for item in context.get("arenden", ()):
         place, where = f"agenda_item:{item['id']}", f"Ärende {item['nr']}"
         yield from secrecy_findings(item.get("sekretess", ""), place=place, where=where)
-        texts = {name: value for name, value in item.items() if name not in _NO_TEXT}
+        texts = {name: value for name, value in item.items() if name not in _UNSCANNED_KEYS}
         yield from scan_data(texts, place=place, where=where)
-        yield from _of_annexes(item["bilagor"])
-    yield from _of_annexes(context.get("ovriga_bilagor", ()))
+        yield from _scan_annexes(item["bilagor"])
+    yield from _scan_annexes(context.get("ovriga_bilagor", ()))
 
 
-def _of_annexes(papers: Any) -> Iterator[SensitiveFinding]:
-    for paper in papers:
-        place, where = f"file:{paper.get('sha256', '')}", f"Bilaga {paper['nr']}"
-        yield from secrecy_findings(paper.get("sekretess", ""), place=place, where=where)
-        yield from scan_data(paper["titel"], place=place, where=f"{where}, namnet")
+def _scan_annexes(annexes: Any) -> Iterator[SensitiveFinding]:
+    for annex in annexes:
+        place, where = f"file:{annex.get('sha256', '')}", f"Bilaga {annex['nr']}"
+        yield from secrecy_findings(annex.get("sekretess", ""), place=place, where=where)
+        yield from scan_data(annex["titel"], place=place, where=f"{where}, namnet")

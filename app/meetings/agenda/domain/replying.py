@@ -8,10 +8,10 @@ from app.meetings.agenda.domain import ANSWER_WORDS, MeetingState, ReplyAnswer
 
 COMING = frozenset({ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE})
 # this close to the meeting, the office is warned of a missing quorum
-NEAR = timedelta(days=7)
+QUORUM_WARNING_PERIOD = timedelta(days=7)
 
 
-def answer_words(answer: ReplyAnswer | None) -> tuple[str, str]:
+def describe_answer(answer: ReplyAnswer | None) -> tuple[str, str]:
     """Return the status mark and the label for an answer: "Kommer", "Inget svar än"."""
     if answer is None:
         return "coming", "Inget svar än"
@@ -19,7 +19,7 @@ def answer_words(answer: ReplyAnswer | None) -> tuple[str, str]:
 
 
 @dataclass(frozen=True, slots=True)
-class Called:
+class SummonedPerson:
     """A summoned person and their answer.
 
     ``order`` is the place among the seats: chair first, substitutes by their order of call.
@@ -41,7 +41,7 @@ class Called:
 
 
 @dataclass(frozen=True, slots=True)
-class Shift:
+class SubstituteChanges:
     """What changes among the substitutes: (substitute, regular) pairs, and regulars without one."""
 
     asked: tuple[tuple[int, int], ...] = ()
@@ -49,62 +49,81 @@ class Shift:
     unserved: tuple[int, ...] = ()
 
 
-def next_substitute(people: Iterable[Called], regular: Called) -> Called | None:
+def next_substitute(
+    people: Iterable[SummonedPerson], regular: SummonedPerson
+) -> SummonedPerson | None:
     """Return the substitute to ask to serve for a regular (rule SUB, rules of procedure).
 
     Substitutes from the same member organisation come first, then the others, each in call order.
     Anyone who has declined or already serves for somebody is skipped.
     """
-    free = [
-        one
-        for one in people
-        if one.substitute and one.serves_for is None and one.answer is not ReplyAnswer.ABSENT
+    available = [
+        person
+        for person in people
+        if person.substitute
+        and person.serves_for is None
+        and person.answer is not ReplyAnswer.ABSENT
     ]
-    return min(free, key=lambda one: (not _same_member(one, regular), one.order), default=None)
+    return min(
+        available,
+        key=lambda person: (not _has_same_member(person, regular), person.order),
+        default=None,
+    )
 
 
-def _same_member(one: Called, other: Called) -> bool:
-    return one.member_id is not None and one.member_id == other.member_id
+def _has_same_member(person: SummonedPerson, other: SummonedPerson) -> bool:
+    return person.member_id is not None and person.member_id == other.member_id
 
 
-def shift(people: Sequence[Called]) -> Shift:
+def compute_substitute_changes(people: Sequence[SummonedPerson]) -> SubstituteChanges:
     """Work out which substitutes to ask and to release, given the answers (rule SUB).
 
     A substitute keeps serving while the regular is away and the substitute has not declined, so the
     same answers never ask or release anybody twice.
     """
-    by_id = {one.person_id: one for one in people}
+    people_by_id = {person.person_id: person for person in people}
     released = tuple(
-        (one.person_id, one.serves_for)
-        for one in people
-        if one.serves_for is not None and not _stands(one, by_id.get(one.serves_for))
+        (person.person_id, person.serves_for)
+        for person in people
+        if person.serves_for is not None
+        and not _should_keep_serving(person, people_by_id.get(person.serves_for))
     )
-    for substitute, _ in released:
-        by_id[substitute] = replace(by_id[substitute], serves_for=None)
-    asked, unserved = _asked(by_id)
-    return Shift(asked, released, unserved)
+    for substitute_id, _ in released:
+        people_by_id[substitute_id] = replace(people_by_id[substitute_id], serves_for=None)
+    newly_asked, unserved = _assign_substitutes(people_by_id)
+    return SubstituteChanges(newly_asked, released, unserved)
 
 
-def _stands(one: Called, regular: Called | None) -> bool:
-    return one.substitute and one.answer is not ReplyAnswer.ABSENT and _away(regular)
+def _should_keep_serving(substitute: SummonedPerson, regular: SummonedPerson | None) -> bool:
+    return (
+        substitute.substitute
+        and substitute.answer is not ReplyAnswer.ABSENT
+        and _is_absent_regular(regular)
+    )
 
 
-def _away(one: Called | None) -> bool:
-    return one is not None and one.regular and one.answer is ReplyAnswer.ABSENT
+def _is_absent_regular(person: SummonedPerson | None) -> bool:
+    return person is not None and person.regular and person.answer is ReplyAnswer.ABSENT
 
 
-def _asked(by_id: dict[int, Called]) -> tuple[tuple[tuple[int, int], ...], tuple[int, ...]]:
-    taken = {one.serves_for for one in by_id.values()}
-    asked, unserved = [], []
-    away = (one for one in by_id.values() if _away(one) and one.person_id not in taken)
-    for regular in sorted(away, key=lambda one: one.order):
-        found = next_substitute(by_id.values(), regular)
-        if found is None:
+def _assign_substitutes(
+    people_by_id: dict[int, SummonedPerson],
+) -> tuple[tuple[tuple[int, int], ...], tuple[int, ...]]:
+    served_ids = {person.serves_for for person in people_by_id.values()}
+    assignments, unserved = [], []
+    absent_regulars = (
+        person
+        for person in people_by_id.values()
+        if _is_absent_regular(person) and person.person_id not in served_ids
+    )
+    for regular in sorted(absent_regulars, key=lambda person: person.order):
+        substitute = next_substitute(people_by_id.values(), regular)
+        if substitute is None:
             unserved.append(regular.person_id)
             continue
-        by_id[found.person_id] = replace(found, serves_for=regular.person_id)
-        asked.append((found.person_id, regular.person_id))
-    return tuple(asked), tuple(unserved)
+        people_by_id[substitute.person_id] = replace(substitute, serves_for=regular.person_id)
+        assignments.append((substitute.person_id, regular.person_id))
+    return tuple(assignments), tuple(unserved)
 
 
 @dataclass(frozen=True, slots=True)
@@ -137,25 +156,25 @@ class Forecast:
         return f"{word}: {self.coming} av {self.seats} har svarat att de kommer"
 
 
-def forecast(people: Iterable[Called], seats: int) -> Forecast:
+def forecast_quorum(people: Iterable[SummonedPerson], seats: int) -> Forecast:
     """Forecast the quorum for a body whose charter has ``seats`` regular seats (rule F13/K11).
 
     Vacant seats count in the total; never fewer seats than there are regulars.
     """
-    called = list(people)
-    counted = [one for one in called if one.regular or one.serves_for is not None]
+    summoned = list(people)
+    counted = [person for person in summoned if person.regular or person.serves_for is not None]
     return Forecast(
-        coming=sum(one.comes for one in counted),
-        seats=max(seats, sum(one.regular for one in called)),
-        silent=sum(one.answer is None for one in counted),
+        coming=sum(person.comes for person in counted),
+        seats=max(seats, sum(person.regular for person in summoned)),
+        silent=sum(person.answer is None for person in counted),
     )
 
 
-def worries(found: Forecast, held_on: date, today: date) -> bool:
+def is_quorum_at_risk(quorum: Forecast, held_on: date, today: date) -> bool:
     """Return whether the quorum is not reached and is either out of reach or due soon."""
-    return not found.reached and (not found.possible or held_on - today <= NEAR)
+    return not quorum.reached and (not quorum.possible or held_on - today <= QUORUM_WARNING_PERIOD)
 
 
-def may_answer(state: MeetingState, held_on: date, today: date) -> bool:
+def accepts_replies(state: MeetingState, held_on: date, today: date) -> bool:
     """Return whether replies are open: from the summons until the meeting opens or its day ends."""
     return state is MeetingState.SUMMONED and today <= held_on

@@ -1,33 +1,33 @@
 """Queries on meetings, agendas and summonses that other packages may use."""
 
 from app.meetings.agenda.queries.agenda import (
-    annex_of_document,
-    budget_item_ids,
-    cases_for_items,
-    item_about,
+    find_annex_of_document,
+    find_item_about_case,
+    find_matter_by_source,
+    list_budget_item_ids,
+    list_matters_of_item,
+    list_matters_on_agenda,
+    list_meetings_about_case,
     list_meetings_ahead,
     list_meetings_for_case,
-    matter_from,
-    matters_of_item,
-    meetings_about,
-    meetings_with_open_agenda,
-    taken_up_at,
-    waiting,
+    list_meetings_with_open_agenda,
+    list_waiting_matters,
+    map_case_choices,
 )
 from app.meetings.agenda.queries.budget import budget_cases
-from app.meetings.agenda.queries.by_link import withheld
+from app.meetings.agenda.queries.by_link import compute_withheld
 from app.meetings.agenda.queries.meetings import (
     AnnexRow,
     ItemRow,
     Papers,
-    free_occasion,
+    allocate_meeting_date,
+    find_meeting_id_on_day,
+    get_meeting,
+    get_meeting_on,
+    list_meetings_on_day,
+    list_meetings_where,
     lock_meeting,
-    meeting,
-    meeting_on,
-    meeting_that_day,
-    meetings,
-    meetings_that_day,
 )
-from app.meetings.agenda.queries.replies import ReplyRow, replies
-from app.meetings.agenda.queries.sending import last_document, last_summons
-from app.meetings.agenda.queries.sent import annex_read, papers, sent_papers
+from app.meetings.agenda.queries.replies import ReplyRow, list_replies
+from app.meetings.agenda.queries.sending import find_last_summons, find_last_summons_with_document
+from app.meetings.agenda.queries.sent import find_sent_papers, get_annex_for_reader, load_papers

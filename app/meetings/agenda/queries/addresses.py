@@ -31,7 +31,7 @@ def list_addressees(session: Session, meeting_id: int) -> dict[int, Addressee]:
 
     An e-mail that was redirected before sending counts under the address it went to.
     """
-    is_theirs = or_(
+    is_recipients_message = or_(
         OutboxMessage.id == SummonsRecipient.outbox_message_id,
         and_(
             OutboxMessage.subject_type == SENT_AGAIN,
@@ -48,7 +48,7 @@ def list_addressees(session: Session, meeting_id: int) -> dict[int, Addressee]:
         .select_from(SummonsRecipient)
         .join(Summons, Summons.id == SummonsRecipient.summons_id)
         .join(Person, Person.id == SummonsRecipient.person_id)
-        .outerjoin(OutboxMessage, is_theirs)
+        .outerjoin(OutboxMessage, is_recipients_message)
         .where(Summons.meeting_id == meeting_id)
         .order_by(func.coalesce(OutboxMessage.id, 0), SummonsRecipient.id)
     )

@@ -17,7 +17,7 @@ from app.kernel.database.audit_log import AuditEntry
 from app.kernel.database.db import Statement, execute, prepared
 from app.kernel.database.erasure_log import ERASED_TEXT
 from app.meetings.agenda.domain import AGENDA_OPEN, ItemDetails, MeetingState
-from app.meetings.agenda.domain.agenda import item_labels
+from app.meetings.agenda.domain.agenda import compute_item_labels
 from app.meetings.agenda.models import (
     AgendaItem,
     Annex,
@@ -27,23 +27,23 @@ from app.meetings.agenda.models import (
     WaitingMatter,
 )
 from app.meetings.agenda.queries.budget import adopts_budget
-from app.meetings.agenda.queries.meetings import AnnexRow, ItemRow, meetings
+from app.meetings.agenda.queries.meetings import AnnexRow, ItemRow, list_meetings_where
 
 AUTOSAVED = "agenda_item.autosaved"
-EVENTS_OF_ITEM = 50
+MAX_ITEM_EVENTS = 50
 
 
-def annexes(session: Session, meeting_id: int) -> tuple[AnnexRow, ...]:
+def list_annexes(session: Session, meeting_id: int) -> tuple[AnnexRow, ...]:
     """Return the meeting's annexes by number."""
     return db.memoize(
         session,
         f"annexes {meeting_id}",
-        lambda: tuple(db.fetch_all(session, AnnexRow, _annexes(meeting_id=meeting_id))),
+        lambda: tuple(db.fetch_all(session, AnnexRow, _select_annexes(meeting_id=meeting_id))),
     )
 
 
 @prepared
-def _annexes(*, meeting_id: int) -> Statement:
+def _select_annexes(*, meeting_id: int) -> Statement:
     return (
         select(
             Annex.id,
@@ -63,17 +63,17 @@ def _annexes(*, meeting_id: int) -> Statement:
     )
 
 
-def numbered(rows: Iterable[AnnexRow], number: int) -> AnnexRow | None:
+def find_annex_by_number(rows: Iterable[AnnexRow], number: int) -> AnnexRow | None:
     return next((row for row in rows if row.number == number), None)
 
 
-def annex(session: Session, *, meeting_id: int, number: int) -> Annex:
+def get_annex(session: Session, *, meeting_id: int, number: int) -> Annex:
     """Return a meeting's annex by its number, as an ORM entity; raises NotFound."""
-    wanted = select(Annex).where(Annex.meeting_id == meeting_id, Annex.number == number)
-    return db.or_404(session.scalar(wanted))
+    statement = select(Annex).where(Annex.meeting_id == meeting_id, Annex.number == number)
+    return db.or_404(session.scalar(statement))
 
 
-def annex_entities(session: Session, meeting_id: int) -> Sequence[Annex]:
+def list_annex_entities(session: Session, meeting_id: int) -> Sequence[Annex]:
     """Return the annexes as ORM entities, in agenda order and then in the order added."""
     return session.scalars(
         select(Annex)
@@ -83,7 +83,7 @@ def annex_entities(session: Session, meeting_id: int) -> Sequence[Annex]:
     ).all()
 
 
-def papers_of(session: Session, item: AgendaItem) -> Sequence[Annex]:
+def list_item_annexes(session: Session, item: AgendaItem) -> Sequence[Annex]:
     """Return the annexes of one item, in order."""
     return session.scalars(
         select(Annex).where(Annex.agenda_item_id == item.id).order_by(Annex.number)
@@ -91,7 +91,7 @@ def papers_of(session: Session, item: AgendaItem) -> Sequence[Annex]:
 
 
 @prepared
-def _items(*, meeting_id: int) -> Statement:
+def _select_item_rows(*, meeting_id: int) -> Statement:
     return (
         select(
             AgendaItem.id,
@@ -123,113 +123,125 @@ def _items(*, meeting_id: int) -> Statement:
     )
 
 
-def _item_rows(session: Session, meeting_id: int) -> Sequence[Any]:
-    statement = _items(meeting_id=meeting_id)
+def _load_item_rows(session: Session, meeting_id: int) -> Sequence[Any]:
+    statement = _select_item_rows(meeting_id=meeting_id)
     return db.memoize(
         session, f"agenda {meeting_id}", lambda: db.fetch_rows(session, statement).all()
     )
 
 
-def budget_item_ids(session: Session, meeting: Meeting) -> list[int]:
+def list_budget_item_ids(session: Session, meeting: Meeting) -> list[int]:
     """Return the items of the board's agenda that adopt a budget (rule F19)."""
     if meeting.body.kind is not BodyKind.BOARD:
         return []
-    rows = _item_rows(session, meeting.id)
+    rows = _load_item_rows(session, meeting.id)
     return list(dict.fromkeys(row.id for row in rows if row.adopts_budget))
 
 
-def agenda(
+def load_agenda(
     session: Session, meeting_id: int, annex_rows: Iterable[AnnexRow] | None = None
 ) -> tuple[ItemRow, ...]:
     """Return the agenda in order with numbers, proposals and annexes, in two statements."""
-    facts: dict[int, dict[str, Any]] = {}
+    fields_by_item: dict[int, dict[str, Any]] = {}
     clauses: dict[int, tuple[str, ...]] = {}
-    for row in _item_rows(session, meeting_id):
-        number, clause = row.id, row.clause
-        if number not in facts:  # an item has a row for each of its clauses
-            fact = row._asdict()
-            del fact["adopts_budget"], fact["clause"]
-            own = {name: fact.pop(f"own_{name}") for name in ItemDetails.__slots__}
-            words, blocks = fact.pop("background_words"), fact.pop("background_blocks")
-            background = AgendaItem.background.read(words, blocks, marked=fact.pop("marked_up"))
-            facts[number] = fact | {"details": ItemDetails(**own), "background": background}
+    for row in _load_item_rows(session, meeting_id):
+        row_item_id, clause = row.id, row.clause
+        if row_item_id not in fields_by_item:  # an item has a row for each of its clauses
+            fields = row._asdict()
+            del fields["adopts_budget"], fields["clause"]
+            details = {name: fields.pop(f"own_{name}") for name in ItemDetails.__slots__}
+            words, blocks = fields.pop("background_words"), fields.pop("background_blocks")
+            background = AgendaItem.background.read(words, blocks, marked=fields.pop("marked_up"))
+            fields_by_item[row_item_id] = fields | {
+                "details": ItemDetails(**details),
+                "background": background,
+            }
         if clause is not None:
-            clauses[number] = (*clauses.get(number, ()), clause)
-    papers: dict[int | None, list[AnnexRow]] = {}
-    for paper in annex_rows if annex_rows is not None else annexes(session, meeting_id):
-        papers.setdefault(paper.item_id, []).append(paper)
-    labels = item_labels(
-        [fact["subordinate"] for fact in facts.values()],
-        [fact["sent_as"] for fact in facts.values()],
+            clauses[row_item_id] = (*clauses.get(row_item_id, ()), clause)
+    annexes_by_item: dict[int | None, list[AnnexRow]] = {}
+    for annex_row in annex_rows if annex_rows is not None else list_annexes(session, meeting_id):
+        annexes_by_item.setdefault(annex_row.item_id, []).append(annex_row)
+    labels = compute_item_labels(
+        [fields["subordinate"] for fields in fields_by_item.values()],
+        [fields["sent_as"] for fields in fields_by_item.values()],
     )
     return tuple(
         ItemRow(
             label=label,
             clauses=clauses.get(item_id, ()),
-            annexes=tuple(papers.get(item_id, ())),
-            **fact,
+            annexes=tuple(annexes_by_item.get(item_id, ())),
+            **fields,
         )
-        for (item_id, fact), label in zip(facts.items(), labels, strict=True)
+        for (item_id, fields), label in zip(fields_by_item.items(), labels, strict=True)
     )
 
 
-def item(session: Session, *, meeting_id: int, item_id: int) -> AgendaItem:
+def get_item(session: Session, *, meeting_id: int, item_id: int) -> AgendaItem:
     """Return an agenda item by id if it belongs to the meeting; raises NotFound."""
-    own = AgendaItem.meeting_id == meeting_id
-    return db.or_404(next(iter(_found(session, AgendaItem.id == item_id, own)), None))
+    in_meeting = AgendaItem.meeting_id == meeting_id
+    return db.or_404(
+        next(iter(_list_items_where(session, AgendaItem.id == item_id, in_meeting)), None)
+    )
 
 
-def item_of_body(session: Session, *, body_id: int, item_id: int) -> AgendaItem:
+def get_item_of_body(session: Session, *, body_id: int, item_id: int) -> AgendaItem:
     """Return an item of any meeting of a body; raises NotFound."""
-    own = Meeting.body_id == body_id
-    return db.or_404(next(iter(_found(session, AgendaItem.id == item_id, own)), None))
+    in_body = Meeting.body_id == body_id
+    return db.or_404(
+        next(iter(_list_items_where(session, AgendaItem.id == item_id, in_body)), None)
+    )
 
 
-def _found(session: Session, *wanted: ColumnElement[bool]) -> Sequence[AgendaItem]:
+def _list_items_where(session: Session, *conditions: ColumnElement[bool]) -> Sequence[AgendaItem]:
     """Return the matching items with their meetings, by meeting and agenda order."""
-    return session.scalars(_select_items(*wanted)).all()
+    return session.scalars(_select_items(*conditions)).all()
 
 
-def _select_items(*wanted: ColumnElement[bool]) -> Select[AgendaItem]:
+def _select_items(*conditions: ColumnElement[bool]) -> Select[AgendaItem]:
     return (
         select(AgendaItem)
         .join(AgendaItem.meeting)
-        .where(*wanted)
+        .where(*conditions)
         .order_by(Meeting.held_on, Meeting.id, AgendaItem.position, AgendaItem.id)
         .options(contains_eager(AgendaItem.meeting))
     )
 
 
-def item_of_form(session: Session, meeting: Meeting, once: str) -> AgendaItem | None:
+def find_item_created_by_form(
+    session: Session, meeting: Meeting, form_token: str
+) -> AgendaItem | None:
     """Return the item that an earlier submit of the same form created, if it still exists."""
-    rows = audit_log.list_entries(session, meeting) if once else ()
-    made = next((row.details["item"] for row in rows if row.details.get("form") == once), None)
-    return session.get(AgendaItem, made) if made else None
+    entries = audit_log.list_entries(session, meeting) if form_token else ()
+    item_id = next(
+        (entry.details["item"] for entry in entries if entry.details.get("form") == form_token),
+        None,
+    )
+    return session.get(AgendaItem, item_id) if item_id else None
 
 
-def items(session: Session, meeting_id: int) -> Sequence[AgendaItem]:
+def list_item_entities(session: Session, meeting_id: int) -> Sequence[AgendaItem]:
     """Return a meeting's items as ORM entities, in agenda order."""
-    return _found(session, AgendaItem.meeting_id == meeting_id)
+    return _list_items_where(session, AgendaItem.meeting_id == meeting_id)
 
 
-def cases_for_items(session: Session, item: AgendaItem | None = None) -> dict[str, str]:
+def map_case_choices(session: Session, item: AgendaItem | None = None) -> dict[str, str]:
     """Return labels by id for the cases that an item can link to, newest first.
 
     They are the open cases and the item's current one. A meeting's own case only holds its papers,
     so it is left out.
     """
-    own = select(Meeting.case_id)
-    choosable = and_(Case.state == CaseState.OPEN, Case.id.not_in(own))
-    pointed_at = Case.id == (item.case_id if item else None)
+    meeting_case_ids = select(Meeting.case_id)
+    is_selectable = and_(Case.state == CaseState.OPEN, Case.id.not_in(meeting_case_ids))
+    is_current_case = Case.id == (item.case_id if item else None)
     rows = session.execute(
         select(Case.id, Case.number, Case.heading)
-        .where(or_(choosable, pointed_at))
+        .where(or_(is_selectable, is_current_case))
         .order_by(Case.opened_on.desc(), Case.id.desc())
     )
     return {str(case_id): f"{number}  {heading}" for case_id, number, heading in rows}
 
 
-def item_events(session: Session, item: AgendaItem) -> Sequence[AuditEntry]:
+def list_item_events(session: Session, item: AgendaItem) -> Sequence[AuditEntry]:
     """Return an item's audit log entries, newest first.
 
     An autosave is included only when the entry before it is another user's.
@@ -246,46 +258,48 @@ def item_events(session: Session, item: AgendaItem) -> Sequence[AuditEntry]:
         )
         .subquery()
     )
-    others = rows.c.user_id.is_distinct_from(rows.c.before)
+    user_changed = rows.c.user_id.is_distinct_from(rows.c.before)
     return session.scalars(
         select(AuditEntry)
         .join(rows, rows.c.id == AuditEntry.id)
-        .where(or_(rows.c.action != AUTOSAVED, others))
+        .where(or_(rows.c.action != AUTOSAVED, user_changed))
         .order_by(AuditEntry.id.desc())
-        .limit(EVENTS_OF_ITEM)
+        .limit(MAX_ITEM_EVENTS)
     ).all()
 
 
-def meetings_with_open_agenda(session: Session, day: date) -> Sequence[Meeting]:
+def list_meetings_with_open_agenda(session: Session, day: date) -> Sequence[Meeting]:
     """Return the meetings from a day on whose agenda can still be written, nearest first."""
-    return meetings(session, Meeting.held_on >= day, Meeting.state.in_(AGENDA_OPEN))
+    return list_meetings_where(session, Meeting.held_on >= day, Meeting.state.in_(AGENDA_OPEN))
 
 
-def meetings_about(session: Session, case_id: int) -> Sequence[Meeting]:
+def list_meetings_about_case(session: Session, case_id: int) -> Sequence[Meeting]:
     """Return the meetings with an item about a case, the latest first; cancelled ones left out."""
-    about = select(AgendaItem.meeting_id).where(AgendaItem.case_id == case_id)
-    held = Meeting.state != MeetingState.CANCELLED
-    return meetings(session, Meeting.id.in_(about), held)[::-1]
+    meeting_ids = select(AgendaItem.meeting_id).where(AgendaItem.case_id == case_id)
+    not_cancelled = Meeting.state != MeetingState.CANCELLED
+    return list_meetings_where(session, Meeting.id.in_(meeting_ids), not_cancelled)[::-1]
 
 
-def item_about(session: Session, *, meeting_id: int, case_id: int) -> AgendaItem | None:
+def find_item_about_case(session: Session, *, meeting_id: int, case_id: int) -> AgendaItem | None:
     """Return the first item of a meeting about a case, or None."""
-    about = AgendaItem.case_id == case_id
-    return next(iter(_found(session, AgendaItem.meeting_id == meeting_id, about)), None)
+    has_case = AgendaItem.case_id == case_id
+    return next(
+        iter(_list_items_where(session, AgendaItem.meeting_id == meeting_id, has_case)), None
+    )
 
 
-def items_about(session: Session, case_id: int) -> Sequence[AgendaItem]:
+def list_items_about_case(session: Session, case_id: int) -> Sequence[AgendaItem]:
     """Return every item about a case with its meeting."""
-    return _found(session, AgendaItem.case_id == case_id)
+    return _list_items_where(session, AgendaItem.case_id == case_id)
 
 
-def cases_on_agenda(session: Session, meeting_id: int) -> Sequence[int]:
+def list_case_ids_on_agenda(session: Session, meeting_id: int) -> Sequence[int]:
     """Return the ids of the cases that a meeting's items are about, each once."""
-    found = session.scalars(select(AgendaItem.case_id).filter_by(meeting_id=meeting_id))
-    return sorted(set(filter(None, found)))
+    case_ids = session.scalars(select(AgendaItem.case_id).filter_by(meeting_id=meeting_id))
+    return sorted(set(filter(None, case_ids)))
 
 
-def annex_of_document(session: Session, *, item_id: int, file_version_id: int) -> Annex | None:
+def find_annex_of_document(session: Session, *, item_id: int, file_version_id: int) -> Annex | None:
     """Return an item's annex that is a version of the same document as a file, or None."""
     document = select(FileVersion.document_id).where(FileVersion.id == file_version_id)
     return session.scalar(
@@ -300,18 +314,18 @@ def annex_of_document(session: Session, *, item_id: int, file_version_id: int) -
     )
 
 
-def waiting(session: Session, *, body_id: int, day: date) -> Sequence[WaitingMatter]:
+def list_waiting_matters(session: Session, *, body_id: int, day: date) -> Sequence[WaitingMatter]:
     """Return the matters waiting for a body's meeting on a day, in priority order.
 
     First those postponed until that day or earlier, then those waiting for the next meeting, then
     those postponed until later; the oldest first in each group.
     """
-    return execute(session, _waiting(body_id=body_id, day=day)).scalars().all()
+    return execute(session, _select_waiting_matters(body_id=body_id, day=day)).scalars().all()
 
 
 @prepared
-def _waiting(*, body_id: int, day: date) -> Statement:
-    turn = case(
+def _select_waiting_matters(*, body_id: int, day: date) -> Statement:
+    priority = case(
         (WaitingMatter.not_before.is_(None), 1), (WaitingMatter.not_before <= day, 0), else_=2
     )
     return (
@@ -321,48 +335,50 @@ def _waiting(*, body_id: int, day: date) -> Statement:
             WaitingMatter.agenda_item_id.is_(None),
             WaitingMatter.dropped_at.is_(None),
         )
-        .order_by(turn, WaitingMatter.not_before, WaitingMatter.added_at, WaitingMatter.id)
+        .order_by(priority, WaitingMatter.not_before, WaitingMatter.added_at, WaitingMatter.id)
         .options(joinedload(WaitingMatter.case))
     )
 
 
-def waiting_matter(session: Session, waiting_id: int) -> WaitingMatter:
+def lock_waiting_matter(session: Session, waiting_id: int) -> WaitingMatter:
     """Lock and return a matter, even if it no longer waits; raises NotFound."""
-    wanted = select(WaitingMatter).where(WaitingMatter.id == waiting_id).with_for_update()
-    return db.or_404(session.scalar(wanted))
+    statement = select(WaitingMatter).where(WaitingMatter.id == waiting_id).with_for_update()
+    return db.or_404(session.scalar(statement))
 
 
-def matter_from(session: Session, source: str) -> WaitingMatter | None:
+def find_matter_by_source(session: Session, source: str) -> WaitingMatter | None:
     """Return the waiting matter created from a source ("paragraph:12"), or None."""
     return session.scalar(select(WaitingMatter).where(WaitingMatter.source == source))
 
 
-def taken_up_at(session: Session, meeting_id: int) -> Sequence[WaitingMatter]:
+def list_matters_on_agenda(session: Session, meeting_id: int) -> Sequence[WaitingMatter]:
     """Return the waiting matters that have become items on a meeting's agenda."""
-    own = select(AgendaItem.id).where(AgendaItem.meeting_id == meeting_id)
-    return _matters(session, WaitingMatter.agenda_item_id.in_(own))
+    item_ids = select(AgendaItem.id).where(AgendaItem.meeting_id == meeting_id)
+    return _list_matters_where(session, WaitingMatter.agenda_item_id.in_(item_ids))
 
 
-def matters_of_item(session: Session, item_id: int) -> Sequence[WaitingMatter]:
+def list_matters_of_item(session: Session, item_id: int) -> Sequence[WaitingMatter]:
     """Return the matters that an agenda item was made from."""
-    return _matters(session, WaitingMatter.agenda_item_id == item_id)
+    return _list_matters_where(session, WaitingMatter.agenda_item_id == item_id)
 
 
-def _matters(session: Session, wanted: ColumnElement[bool]) -> Sequence[WaitingMatter]:
-    return session.scalars(select(WaitingMatter).where(wanted).order_by(WaitingMatter.id)).all()
+def _list_matters_where(
+    session: Session, condition: ColumnElement[bool]
+) -> Sequence[WaitingMatter]:
+    return session.scalars(select(WaitingMatter).where(condition).order_by(WaitingMatter.id)).all()
 
 
-def possible_authors(session: Session) -> dict[int, str]:
+def map_possible_authors(session: Session) -> dict[int, str]:
     """Return the label of everybody with a login by person id, in the order of the names."""
     return {row.id: row.label for row in accounts.list_people(session) if row.user_id is not None}
 
 
-def author_ids(session: Session, item_id: int) -> Sequence[int]:
+def list_author_ids(session: Session, item_id: int) -> Sequence[int]:
     """Return the person ids of an item's co-authors."""
     return sorted(session.scalars(select(ItemAuthor.person_id).filter_by(agenda_item_id=item_id)))
 
 
-def items_written_by(session: Session, person_id: int, day: date) -> Sequence[AgendaItem]:
+def list_items_written_by(session: Session, person_id: int, day: date) -> Sequence[AgendaItem]:
     """Return the items that a person may write for meetings from a day on, the nearest first."""
     statement = _select_items_written_by(person_id=person_id, day=day)
     return db.execute(session, statement).scalars().all()
@@ -370,16 +386,16 @@ def items_written_by(session: Session, person_id: int, day: date) -> Sequence[Ag
 
 @prepared
 def _select_items_written_by(*, person_id: int, day: date) -> Statement:
-    written = select(ItemAuthor.agenda_item_id).where(ItemAuthor.person_id == person_id)
-    ahead = Meeting.state.in_(AGENDA_OPEN), Meeting.held_on >= day
-    return _select_items(AgendaItem.id.in_(written), *ahead)
+    authored_item_ids = select(ItemAuthor.agenda_item_id).where(ItemAuthor.person_id == person_id)
+    is_upcoming = Meeting.state.in_(AGENDA_OPEN), Meeting.held_on >= day
+    return _select_items(AgendaItem.id.in_(authored_item_ids), *is_upcoming)
 
 
-def meetings_to_copy_from(session: Session, meeting: Meeting) -> Sequence[Meeting]:
+def list_meetings_to_copy_from(session: Session, meeting: Meeting) -> Sequence[Meeting]:
     """Return the body's other meetings with an agenda, the latest first."""
-    written = Meeting.state != MeetingState.PLANNED
-    others = Meeting.body_id == meeting.body_id, Meeting.id != meeting.id
-    return meetings(session, *others, written)[::-1]
+    has_agenda = Meeting.state != MeetingState.PLANNED
+    is_other_meeting = Meeting.body_id == meeting.body_id, Meeting.id != meeting.id
+    return list_meetings_where(session, *is_other_meeting, has_agenda)[::-1]
 
 
 ITEM_REMOVED = "agenda.item_removed"
@@ -387,7 +403,7 @@ PARAGRAPH_REMOVED = "minutes.paragraph_removed"
 _PUT_BACK = "meeting.put_back"
 
 
-def removed(session: Session, meeting_id: int) -> list[AuditEntry]:
+def list_removal_entries(session: Session, meeting_id: int) -> list[AuditEntry]:
     """Return the audit entries of a meeting's removed, unrestored items and §§, newest first."""
     rows = session.scalars(
         select(AuditEntry)
@@ -399,34 +415,34 @@ def removed(session: Session, meeting_id: int) -> list[AuditEntry]:
         )
         .order_by(AuditEntry.id.desc())
     ).all()
-    back = {row.details["entry"] for row in rows if row.action == _PUT_BACK}
-    return [row for row in rows if row.action != _PUT_BACK and row.id not in back]
+    restored_entry_ids = {row.details["entry"] for row in rows if row.action == _PUT_BACK}
+    return [row for row in rows if row.action != _PUT_BACK and row.id not in restored_entry_ids]
 
 
-def heading_of(entry: AuditEntry) -> str:
+def get_removed_heading(entry: AuditEntry) -> str:
     """Return the removed heading from an audit entry; older entries have it only in the text."""
     return str(entry.details.get("heading") or entry.sentence.partition("”")[2].rstrip("”"))
 
 
 def list_meetings_ahead(session: Session, day: date) -> tuple[MeetingAhead, ...]:
     """Return the meetings from a day on whose agenda can still be written, nearest first."""
-    return _as_ahead(meetings_with_open_agenda(session, day))
+    return _to_meetings_ahead(list_meetings_with_open_agenda(session, day))
 
 
 def list_meetings_for_case(session: Session, case_id: int) -> tuple[MeetingAhead, ...]:
     """Return the meetings that have a case on their agenda, the latest first."""
-    return _as_ahead(meetings_about(session, case_id))
+    return _to_meetings_ahead(list_meetings_about_case(session, case_id))
 
 
-def _as_ahead(meetings: Iterable[Meeting]) -> tuple[MeetingAhead, ...]:
+def _to_meetings_ahead(meetings: Iterable[Meeting]) -> tuple[MeetingAhead, ...]:
     return tuple(
         MeetingAhead(
-            one.id,
-            one.day,
-            one.body_id,
-            one.body.name,
-            one.state is MeetingState.SUMMONED,
-            is_board=one.body.kind is BodyKind.BOARD,
+            meeting.id,
+            meeting.day,
+            meeting.body_id,
+            meeting.body.name,
+            meeting.state is MeetingState.SUMMONED,
+            is_board=meeting.body.kind is BodyKind.BOARD,
         )
-        for one in meetings
+        for meeting in meetings
     )

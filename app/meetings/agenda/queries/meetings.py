@@ -24,7 +24,7 @@ from app.kernel.mail.statuses import DeliveryStatus, derive_status
 from app.kernel.text import json_notation, sensitive
 from app.meetings.agenda import domain
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.agenda.domain.agenda import election_words
+from app.meetings.agenda.domain.agenda import describe_election
 from app.meetings.agenda.domain.outside import OutsideMethod, OutsideSending, build_sending
 from app.meetings.agenda.models import Meeting
 
@@ -108,8 +108,8 @@ class ItemRow(NamedTuple):
     @property
     def secret(self) -> tuple[str, ...]:
         """Return the provisions on secrecy that may apply to the item or its annexes, each once."""
-        every = (self.secrecy, *(paper.secrecy for paper in self.annexes))
-        return tuple(dict.fromkeys(filter(None, every)))
+        provisions = (self.secrecy, *(annex.secrecy for annex in self.annexes))
+        return tuple(dict.fromkeys(filter(None, provisions)))
 
     @property
     def election(self) -> str:
@@ -118,7 +118,7 @@ class ItemRow(NamedTuple):
             return self.details.election_of
         if self.kind is not domain.ItemKind.ELECTION:
             return ""
-        return election_words(self.details)
+        return describe_election(self.details)
 
 
 class Convenee(NamedTuple):
@@ -241,17 +241,17 @@ class MeetingWhole:
     story: Story
 
 
-def meeting(session: Session, meeting_id: int) -> Meeting:
+def get_meeting(session: Session, meeting_id: int) -> Meeting:
     """Return one meeting with its body, case and convener; raises NotFound."""
     options = (joinedload(Meeting.body), joinedload(Meeting.case), joinedload(Meeting.convener))
     return db.or_404(session.get(Meeting, meeting_id, options=options))
 
 
-def meetings(session: Session, *wanted: ColumnElement[bool]) -> Sequence[Meeting]:
+def list_meetings_where(session: Session, *conditions: ColumnElement[bool]) -> Sequence[Meeting]:
     """Return the meetings that match the conditions, with their bodies, by start time."""
     return session.scalars(
         select(Meeting)
-        .where(*wanted)
+        .where(*conditions)
         .order_by(Meeting.held_on, Meeting.starts_at, Meeting.id)
         .options(joinedload(Meeting.body))
     ).all()
@@ -265,8 +265,8 @@ class MovedMeeting(NotFound):
         self.meeting = meeting
 
 
-def meeting_on(
-    session: Session, day: date, body_id: int | None = None, *, hold: bool = False
+def get_meeting_on(
+    session: Session, day: date, body_id: int | None = None, *, lock: bool = False
 ) -> Meeting:
     """Return the meeting for the day in a URL; a plain date means the board's first.
 
@@ -277,32 +277,34 @@ def meeting_on(
         MovedMeeting: when one was to be held that day, and has been moved.
         NotFound: when there never was any.
     """
-    asked = (
-        _first_on(hold, day=day)
+    statement = (
+        _select_first_on_day(lock, day=day)
         if body_id is None
-        else _first_of(day=day, body_id=body_id, hold=hold)
+        else _select_first_of_body(day=day, body_id=body_id, lock=lock)
     )
-    found: Meeting | None = execute(session, asked).scalar()
-    if found is None:
-        for number, was in moves(session):
-            if date_slug(was) == date_slug(day):
-                other = meeting(session, number)
-                if body_id in {None, other.body_id}:
-                    raise MovedMeeting(other)
+    day_meeting: Meeting | None = execute(session, statement).scalar()
+    if day_meeting is None:
+        for moved_id, old_day in list_moved_meetings(session):
+            if date_slug(old_day) == date_slug(day):
+                moved_meeting = get_meeting(session, moved_id)
+                if body_id in {None, moved_meeting.body_id}:
+                    raise MovedMeeting(moved_meeting)
         raise NotFound
-    return found
+    return day_meeting
 
 
 @prepared
-def _first_on(hold: bool, *, day: date) -> Statement:  # noqa: FBT001 -- it shapes the statement
-    return _first(hold=hold).where(Meeting.day == day)
+def _select_first_on_day(lock: bool, *, day: date) -> Statement:  # noqa: FBT001 -- it shapes the statement
+    return _select_first_meeting(lock=lock).where(Meeting.day == day)
 
 
-def _first_of(*, day: date, body_id: int, hold: bool) -> Statement:
-    return _first(hold=hold).where(Meeting.held_on == day, Meeting.body_id == body_id)
+def _select_first_of_body(*, day: date, body_id: int, lock: bool) -> Statement:
+    return _select_first_meeting(lock=lock).where(
+        Meeting.held_on == day, Meeting.body_id == body_id
+    )
 
 
-def _first(*, hold: bool) -> Select[Meeting]:
+def _select_first_meeting(*, lock: bool) -> Select[Meeting]:
     statement = (
         select(Meeting)
         .join(Meeting.body)
@@ -312,14 +314,16 @@ def _first(*, hold: bool) -> Select[Meeting]:
             contains_eager(Meeting.body), joinedload(Meeting.case), joinedload(Meeting.convener)
         )
     )
-    if not hold:
+    if not lock:
         return statement
     return statement.with_for_update(read=True, of=Meeting).execution_options(
         populate_existing=True
     )
 
 
-def moves(session: Session, *, told: bool = False) -> list[tuple[int, MeetingDate]]:
+def list_moved_meetings(
+    session: Session, *, only_summoned: bool = False
+) -> list[tuple[int, MeetingDate]]:
     """Return (meeting id, old day) for every move of a meeting, the latest first.
 
     ``only_summoned`` keeps the moves made after the summons, whose e-mails have the old URL.
@@ -330,42 +334,49 @@ def moves(session: Session, *, told: bool = False) -> list[tuple[int, MeetingDat
         .order_by(AuditEntry.id.desc())
     )
     return [
-        (number, MeetingDate.from_slug(details.get("address", details["before"]["held_on"])))
-        for number, details in rows
-        if "held_on" in details.get("before", {}) and (details.get("told", True) or not told)
+        (meeting_id, MeetingDate.from_slug(details.get("address", details["before"]["held_on"])))
+        for meeting_id, details in rows
+        if "held_on" in details.get("before", {})
+        and (details.get("told", True) or not only_summoned)
     ]
 
 
-def free_occasion(
+def allocate_meeting_date(
     session: Session, body: Body, held_on: date, own_id: int | None = None
 ) -> MeetingDate:
     """Return an unused URL date for a body's meeting; the board's first gets the plain date.
 
     A URL that has been e-mailed for another meeting stays reserved, even after a move.
     """
-    others = session.scalars(
+    other_days = session.scalars(
         select(Meeting.day).where(Meeting.held_on == held_on, Meeting.id != (own_id or 0))
     )
-    taken = {one.slug for one in others}
-    taken |= {was.slug for number, was in moves(session, told=True) if number != own_id}
+    used_slugs = {other_day.slug for other_day in other_days}
+    used_slugs |= {
+        old_day.slug
+        for meeting_id, old_day in list_moved_meetings(session, only_summoned=True)
+        if meeting_id != own_id
+    }
     name = (
         ""
         if body.kind is BodyKind.BOARD
         else re.sub(r"-(?=\d+$)", "", json_notation.unique_slugs([body.name])[0])
     )
     stem = "-".join(filter(None, (held_on.isoformat(), name)))
-    numbered = (f"{stem}-{number}" for number in count(2))
-    return MeetingDate.from_slug(next(one for one in chain([stem], numbered) if one not in taken))
+    numbered_slugs = (f"{stem}-{suffix}" for suffix in count(2))
+    return MeetingDate.from_slug(
+        next(slug for slug in chain([stem], numbered_slugs) if slug not in used_slugs)
+    )
 
 
-def own_cases() -> Select[int]:
+def select_meeting_case_ids() -> Select[int]:
     """Select the ids of the cases that hold the meetings' own records."""
     return select(Meeting.case_id)
 
 
-def meeting_of_case(session: Session, case_id: int) -> Meeting | None:
+def find_meeting_of_case(session: Session, case_id: int) -> Meeting | None:
     """Return the meeting whose own records are in a case, with its body, or None."""
-    return next(iter(meetings(session, Meeting.case_id == case_id)), None)
+    return next(iter(list_meetings_where(session, Meeting.case_id == case_id)), None)
 
 
 def lock_meeting(session: Session, meeting_id: int) -> None:
@@ -373,35 +384,38 @@ def lock_meeting(session: Session, meeting_id: int) -> None:
     session.execute(select(Meeting.id).where(Meeting.id == meeting_id).with_for_update())
 
 
-def meeting_that_day(session: Session, *, body_id: int, day: date) -> int | None:
+def find_meeting_id_on_day(session: Session, *, body_id: int, day: date) -> int | None:
     """Return the id of the body's first meeting on a day, if there is one."""
-    return next((one.id for one in meetings_that_day(session, body_id=body_id, day=day)), None)
+    return next(
+        (day_meeting.id for day_meeting in list_meetings_on_day(session, body_id=body_id, day=day)),
+        None,
+    )
 
 
-def meetings_that_day(session: Session, *, body_id: int, day: date) -> Sequence[Meeting]:
+def list_meetings_on_day(session: Session, *, body_id: int, day: date) -> Sequence[Meeting]:
     """Return the body's meetings on a day in the order of their hours, cancelled ones too."""
-    return meetings(session, Meeting.body_id == body_id, Meeting.held_on == day)
+    return list_meetings_where(session, Meeting.body_id == body_id, Meeting.held_on == day)
 
 
-def latest_meeting(session: Session, *, body_id: int) -> Meeting | None:
+def find_latest_meeting(session: Session, *, body_id: int) -> Meeting | None:
     """Return the body's latest meeting by day, whose hours and place the next one often has."""
     return session.scalar(
         select(Meeting).where(Meeting.body_id == body_id).order_by(Meeting.held_on.desc()).limit(1)
     )
 
 
-def meetings_in_states(session: Session, states: Iterable[MeetingState]) -> Sequence[Meeting]:
-    return meetings(session, Meeting.state.in_(states))
+def list_meetings_in_states(session: Session, states: Iterable[MeetingState]) -> Sequence[Meeting]:
+    return list_meetings_where(session, Meeting.state.in_(states))
 
 
-def meetings_of_body(session: Session, body_id: int) -> Sequence[Meeting]:
+def list_meetings_of_body(session: Session, body_id: int) -> Sequence[Meeting]:
     """Return the meetings of a body in the order of their days, cancelled ones left out."""
-    return meetings(
+    return list_meetings_where(
         session, Meeting.body_id == body_id, Meeting.state != domain.MeetingState.CANCELLED
     )
 
 
-def _rows() -> Select[*tuple[Any, ...]]:
+def _select_meeting_rows() -> Select[*tuple[Any, ...]]:
     return (
         select(
             Meeting.id,
@@ -420,35 +434,39 @@ def _rows() -> Select[*tuple[Any, ...]]:
     )
 
 
-def year_and_next(
+def list_year_with_next_meeting(
     session: Session, year: int, today: date
 ) -> tuple[list[MeetingRow], MeetingRow | None]:
     """Return a year's meetings and the next one, which may be of another year; one statement.
 
     The current year also has the unfinished meetings of earlier years.
     """
-    asked = _between_or_coming(first=date(year, 1, 1), last=date(year, 12, 31), today=today)
-    rows = db.fetch_all(session, MeetingRow, asked)
+    statement = _select_between_or_coming(
+        first=date(year, 1, 1), last=date(year, 12, 31), today=today
+    )
+    rows = db.fetch_all(session, MeetingRow, statement)
     coming = (row for row in rows if row.state in domain.NOT_OVER and row.hours.last_day >= today)
     years = range(1, year + 1) if year == today.year else (year,)
     return [row for row in rows if row.held_on.year in years], next(coming, None)
 
 
 @prepared
-def _between_or_coming(*, first: date, last: date, today: date) -> Statement:
+def _select_between_or_coming(*, first: date, last: date, today: date) -> Statement:
     coming = or_(Meeting.held_on >= today, Meeting.ends_on >= today) & Meeting.state.in_(
         domain.NOT_OVER
     )
     unfinished = (Meeting.held_on < first) & Meeting.state.not_in(domain.FINISHED)
-    return _rows().where(or_(Meeting.held_on.between(first, last), coming, unfinished))
+    return _select_meeting_rows().where(
+        or_(Meeting.held_on.between(first, last), coming, unfinished)
+    )
 
 
-def years(session: Session) -> tuple[int, ...]:
+def list_meeting_years(session: Session) -> tuple[int, ...]:
     """Return the years that hold meetings, the latest first."""
     return db.list_years(session, Meeting.held_on)
 
 
-def meetings_to_summon(session: Session, until: date) -> list[MeetingRow]:
+def list_meetings_to_summon(session: Session, until: date) -> list[MeetingRow]:
     """Return the meetings up to a day whose summons is not sent, and all that wait to be opened."""
     return db.fetch_all(session, MeetingRow, _select_meetings_to_summon(until=until))
 
@@ -457,4 +475,4 @@ def meetings_to_summon(session: Session, until: date) -> list[MeetingRow]:
 def _select_meetings_to_summon(*, until: date) -> Statement:
     unsent = and_(Meeting.state.in_(domain.UNSENT), Meeting.held_on <= until)
     summoned = Meeting.state == domain.MeetingState.SUMMONED
-    return _rows().where(or_(unsent, summoned))
+    return _select_meeting_rows().where(or_(unsent, summoned))

@@ -16,7 +16,7 @@ from app.association.organisation.queries import SeatRow
 from app.kernel.core.actor import Role
 from app.kernel.database import db
 from app.meetings.agenda.domain import InviteePart, MeetingState, ReplyAnswer
-from app.meetings.agenda.domain.replying import Called
+from app.meetings.agenda.domain.replying import SummonedPerson
 from app.meetings.agenda.models import Invitee, Meeting, Reply
 from app.meetings.agenda.queries.meetings import Convened
 
@@ -36,7 +36,7 @@ class ReplyRow(NamedTuple):
     asked_for: date
 
 
-def _still_called(
+def _is_still_summoned(
     person_id: ColumnExpressionArgument[Any] = Reply.person_id,
 ) -> ColumnElement[bool]:
     """Build the SQL condition that the person still has a seat or an invitation.
@@ -57,7 +57,7 @@ def _still_called(
     return or_(seated.correlate_except(Seat), invited.correlate_except(Invitee))
 
 
-def replies(session: Session, meeting_id: int) -> tuple[ReplyRow, ...]:
+def list_replies(session: Session, meeting_id: int) -> tuple[ReplyRow, ...]:
     """Return everybody who is asked about the meeting, by name, with the answers."""
     regular = aliased(Person)
     statement = (
@@ -76,13 +76,13 @@ def replies(session: Session, meeting_id: int) -> tuple[ReplyRow, ...]:
         .join(Person, Person.id == Reply.person_id)
         .join(Meeting, Meeting.id == Reply.meeting_id)
         .outerjoin(regular, regular.id == Reply.serves_for_id)
-        .where(Reply.meeting_id == meeting_id, _still_called())
+        .where(Reply.meeting_id == meeting_id, _is_still_summoned())
         .order_by(Person.sort_key, Person.id)
     )
     return tuple(db.fetch_all(session, ReplyRow, statement))
 
 
-def reply_rows(session: Session, meeting_id: int) -> Sequence[Reply]:
+def list_reply_entities(session: Session, meeting_id: int) -> Sequence[Reply]:
     """Return a meeting's replies as ORM entities, refreshed from the database."""
     return session.scalars(
         select(Reply)
@@ -93,50 +93,55 @@ def reply_rows(session: Session, meeting_id: int) -> Sequence[Reply]:
     ).all()
 
 
-def reply_with(session: Session, **wanted: object) -> Reply | None:
+def find_reply(session: Session, **filters: object) -> Reply | None:
     """Return the reply that matches the filters, refreshed, with its related people."""
     return session.scalar(
         select(Reply)
-        .filter_by(**wanted)
+        .filter_by(**filters)
         .options(joinedload(Reply.person), joinedload(Reply.serves_for))
         .execution_options(populate_existing=True)
     )
 
 
-def reply_of(session: Session, *, meeting_id: int, person_id: int) -> Reply:
+def get_reply(session: Session, *, meeting_id: int, person_id: int) -> Reply:
     """Return one person's reply; raises NotFound for somebody not asked."""
-    return db.or_404(reply_with(session, meeting_id=meeting_id, person_id=person_id))
+    return db.or_404(find_reply(session, meeting_id=meeting_id, person_id=person_id))
 
 
-def is_called(session: Session, row: Reply) -> bool:
+def is_still_summoned(session: Session, reply: Reply) -> bool:
     """Return whether the person behind a reply still has a seat or an invitation."""
     query = select(Reply.id).join(Meeting, Meeting.id == Reply.meeting_id)
-    return session.scalar(query.where(Reply.id == row.id, _still_called())) is not None
+    return session.scalar(query.where(Reply.id == reply.id, _is_still_summoned())) is not None
 
 
-def left_by_substitutes(session: Session, today: date) -> Sequence[Meeting]:
+def list_meetings_with_lapsed_substitutions(session: Session, today: date) -> Sequence[Meeting]:
     """Return the coming meetings where an asked substitute, or the regular, has lost the seat."""
-    gone = exists().where(
+    has_lost_seat = exists().where(
         Reply.meeting_id == Meeting.id,
         Reply.asked_for == Meeting.held_on,
         Reply.serves_for_id.is_not(None),
-        or_(~_still_called(), ~_still_called(Reply.serves_for_id)),
+        or_(~_is_still_summoned(), ~_is_still_summoned(Reply.serves_for_id)),
     )
     coming = Meeting.state == MeetingState.SUMMONED, Meeting.held_on >= today
-    return session.scalars(select(Meeting).where(*coming, gone).order_by(Meeting.id)).all()
+    return session.scalars(select(Meeting).where(*coming, has_lost_seat).order_by(Meeting.id)).all()
 
 
-def called_by_seats(seats: Iterable[SeatRow], rows: Iterable[Reply | AheadRow]) -> list[Called]:
+def build_summoned_from_seats(
+    seats: Iterable[SeatRow], rows: Iterable[Reply | AheadRow]
+) -> list[SummonedPerson]:
     """Combine each reply with the person's seat on the day of the meeting."""
-    held: dict[int, tuple[int, SeatRow]] = {}
+    seats_by_person: dict[int, tuple[int, SeatRow]] = {}
     for order, seat in enumerate(seats):
-        held.setdefault(seat.person_id, (order, seat))
-    return [_seated(row, *held.get(row.person_id, (len(held), None))) for row in rows]
+        seats_by_person.setdefault(seat.person_id, (order, seat))
+    return [
+        _to_summoned_person(row, *seats_by_person.get(row.person_id, (len(seats_by_person), None)))
+        for row in rows
+    ]
 
 
-def _seated(row: Reply | AheadRow, order: int, seat: SeatRow | None) -> Called:
+def _to_summoned_person(row: Reply | AheadRow, order: int, seat: SeatRow | None) -> SummonedPerson:
     role = seat.role if seat else None
-    return Called(
+    return SummonedPerson(
         person_id=row.person_id,
         regular=role in REGULAR_SEATS or role is Role.MEMBER,
         substitute=role is Role.SUBSTITUTE,
@@ -147,21 +152,23 @@ def _seated(row: Reply | AheadRow, order: int, seat: SeatRow | None) -> Called:
     )
 
 
-def called_by_column(convened: Convened, rows: Iterable[ReplyRow]) -> list[Called]:
+def build_summoned_from_convened(
+    convened: Convened, rows: Iterable[ReplyRow]
+) -> list[SummonedPerson]:
     """Combine the convened regulars and substitutes with their replies, without a query."""
     by_person = {row.person_id: row for row in rows}
     columns = ((convened.regulars, True), (convened.substitutes, False))
     return [
-        Called(
-            person_id=one.person_id,
+        SummonedPerson(
+            person_id=convenee.person_id,
             regular=regular,
             substitute=not regular,
             order=order,
-            answer=row.answer if (row := by_person.get(one.person_id)) else None,
+            answer=row.answer if (row := by_person.get(convenee.person_id)) else None,
             serves_for=row.serves_for_id if row else None,
         )
         for people, regular in columns
-        for order, one in enumerate(people)
+        for order, convenee in enumerate(people)
     ]
 
 
@@ -180,13 +187,13 @@ class AheadRow(NamedTuple):
     body_kind: BodyKind
 
 
-def replies_ahead(session: Session, today: date) -> list[AheadRow]:
+def list_upcoming_replies(session: Session, today: date) -> list[AheadRow]:
     """Return the replies about meetings that have been summoned to and not been held."""
-    return db.fetch_all(session, AheadRow, _select_replies_ahead(today=today))
+    return db.fetch_all(session, AheadRow, _select_upcoming_replies(today=today))
 
 
 @db.prepared
-def _select_replies_ahead(*, today: date) -> db.Statement:
+def _select_upcoming_replies(*, today: date) -> db.Statement:
     regular = aliased(Person)
     return (
         select(
@@ -207,7 +214,7 @@ def _select_replies_ahead(*, today: date) -> db.Statement:
         .where(
             Meeting.state == MeetingState.SUMMONED,
             Meeting.held_on >= today,
-            _still_called(),
+            _is_still_summoned(),
         )
         .order_by(Meeting.held_on, Meeting.id, Reply.id)
     )

@@ -50,13 +50,13 @@ from app.meetings.agenda.queries.meetings import (
     Story,
     StoryRow,
     SummonsRow,
-    meetings,
+    list_meetings_where,
 )
-from app.meetings.agenda.queries.sent import papers
+from app.meetings.agenda.queries.sent import load_papers
 
 EVENTS_SHOWN = 60
 # Recipient and delivery columns, in the order of RecipientRow's fields.
-_GOT = (
+_RECIPIENT_COLUMNS = (
     SummonsRecipient.person_id,
     SummonsRecipient.name,
     func.coalesce(OutboxMessage.recipient, SummonsRecipient.email).label("email"),
@@ -79,62 +79,64 @@ class InvitedRow(NamedTuple):
     office_role: Role | None
 
 
-def convened(session: Session, meeting: Meeting) -> Convened:
+def load_convened(session: Session, meeting: Meeting) -> Convened:
     """Return who is called to the meeting: the body's seats of that day and the invited."""
     seats = organisation_queries.list_seats_on(
         session, body_id=meeting.body_id, day=meeting.held_on
     )
-    called: set[int] = set()
-    regulars = tuple(_seated(seats, called, regular=True))
-    substitutes = tuple(_seated(seats, called, regular=False))
-    invited = invitees(session, meeting)
-    others = tuple(_invited(invited, called, InviteePart.OTHER))
-    informed = tuple(_invited(invited, called, InviteePart.FOR_INFORMATION))
+    seen_ids: set[int] = set()
+    regulars = tuple(_iter_seated_convenees(seats, seen_ids, regular=True))
+    substitutes = tuple(_iter_seated_convenees(seats, seen_ids, regular=False))
+    invited = list_invitees(session, meeting)
+    others = tuple(_iter_invited_convenees(invited, seen_ids, InviteePart.OTHER))
+    informed = tuple(_iter_invited_convenees(invited, seen_ids, InviteePart.FOR_INFORMATION))
     return Convened(regulars, substitutes, others, informed)
 
 
-def _seated(seats: Iterable[SeatRow], called: set[int], *, regular: bool) -> Iterator[Convenee]:
+def _iter_seated_convenees(
+    seats: Iterable[SeatRow], seen_ids: set[int], *, regular: bool
+) -> Iterator[Convenee]:
     """Yield each person once; members of a preparatory body count as its regulars."""
     for seat in seats:
-        sits = seat.role in REGULAR_SEATS or seat.role is Role.MEMBER
-        if sits is not regular or seat.person_id in called:
+        is_regular = seat.role in REGULAR_SEATS or seat.role is Role.MEMBER
+        if is_regular is not regular or seat.person_id in seen_ids:
             continue
-        called.add(seat.person_id)
-        plain = seat.role in {Role.REGULAR, Role.SUBSTITUTE, Role.MEMBER}
-        role = "" if plain else seat.role_word
+        seen_ids.add(seat.person_id)
+        has_ordinary_role = seat.role in {Role.REGULAR, Role.SUBSTITUTE, Role.MEMBER}
+        role = "" if has_ordinary_role else seat.role_word
         organisation = seat.member_organisation or ""
         yield Convenee(seat.person_id, seat.name, role, organisation, seat.email, regular)
 
 
-def _invited(
-    invited: Iterable[InvitedRow], called: set[int], part: InviteePart
+def _iter_invited_convenees(
+    invited: Iterable[InvitedRow], seen_ids: set[int], part: InviteePart
 ) -> Iterator[Convenee]:
     for row in invited:
-        if row.part is not part or row.person_id in called:
+        if row.part is not part or row.person_id in seen_ids:
             continue
-        called.add(row.person_id)
+        seen_ids.add(row.person_id)
         role = row.title or (ROLE_WORDS[row.office_role] if row.office_role else "")
         required = part is InviteePart.OTHER
         yield Convenee(row.person_id, row.name, role, row.organisation, row.email, required)
 
 
-def invitees(session: Session, meeting: Meeting) -> list[InvitedRow]:
+def list_invitees(session: Session, meeting: Meeting) -> list[InvitedRow]:
     """Return who outside the body gets the summons, in the order they were added."""
     return db.fetch_all(
-        session, InvitedRow, _invitees(meeting_id=meeting.id, held_on=meeting.held_on)
+        session, InvitedRow, _select_invitees(meeting_id=meeting.id, held_on=meeting.held_on)
     )
 
 
 @prepared
-def _invitees(*, meeting_id: int, held_on: date) -> Statement:
-    ended = Seat.valid_to
-    office = (
+def _select_invitees(*, meeting_id: int, held_on: date) -> Statement:
+    valid_to = Seat.valid_to
+    office_role = (
         select(func.max(Seat.role))  # the director before the administrators
         .where(
             Seat.person_id == Person.id,
             Seat.role.in_(sorted(OFFICE_ROLES)),
             Seat.valid_from <= held_on,
-            or_(ended.is_(None), ended >= held_on),
+            or_(valid_to.is_(None), valid_to >= held_on),
         )
         .scalar_subquery()
     )
@@ -146,7 +148,7 @@ def _invitees(*, meeting_id: int, held_on: date) -> Statement:
             Person.title,
             Person.organisation,
             Person.email,
-            office.label("office_role"),
+            office_role.label("office_role"),
         )
         .join(Person, Person.id == Invitee.person_id)
         .where(Invitee.meeting_id == meeting_id)
@@ -154,17 +156,19 @@ def _invitees(*, meeting_id: int, held_on: date) -> Statement:
     )
 
 
-def invitee_rows(session: Session, meeting_id: int) -> Sequence[Invitee]:
+def list_invitee_entities(session: Session, meeting_id: int) -> Sequence[Invitee]:
     """Return a meeting's invitees as ORM entities."""
     return session.scalars(
         select(Invitee).where(Invitee.meeting_id == meeting_id).order_by(Invitee.id)
     ).all()
 
 
-def summonses(session: Session, meeting_id: int) -> tuple[SummonsRow, ...]:
+def list_summonses(session: Session, meeting_id: int) -> tuple[SummonsRow, ...]:
     """Return a meeting's summonses with recipients and delivery status, newest first."""
-    newest = (Summons.version.desc(), SummonsRecipient.id)
-    once = func.row_number().over(order_by=newest) == 1  # it is large, and each row has a recipient
+    newest_first = (Summons.version.desc(), SummonsRecipient.id)
+    is_first_row = (
+        func.row_number().over(order_by=newest_first) == 1
+    )  # it is large, and each row has a recipient
     rows = session.execute(
         select(
             Summons.id,
@@ -176,29 +180,33 @@ def summonses(session: Session, meeting_id: int) -> tuple[SummonsRow, ...]:
             Summons.outside_on,
             Summons.outside_method,
             Summons.file_version_id,
-            case((once, func.coalesce(cast(FileVersion.data, Text), "")), else_="").label("data"),
-            *_GOT,
+            case((is_first_row, func.coalesce(cast(FileVersion.data, Text), "")), else_="").label(
+                "data"
+            ),
+            *_RECIPIENT_COLUMNS,
         )
         .outerjoin(FileVersion, FileVersion.id == Summons.file_version_id)
         .outerjoin(SummonsRecipient, SummonsRecipient.summons_id == Summons.id)
         .outerjoin(OutboxMessage, OutboxMessage.id == SummonsRecipient.outbox_message_id)
         .where(Summons.meeting_id == meeting_id)
-        .order_by(*newest)
+        .order_by(*newest_first)
     ).all()
-    found = []
-    for _, lines in groupby(rows, key=lambda row: row.id):
-        head, *more = lines
-        got = [one for one in (head, *more) if one.person_id is not None]
-        who = tuple(db.from_row(RecipientRow, one) for one in got)
-        found.append(db.from_row(SummonsRow, head, recipients=who))
-    return tuple(found)
+    summons_rows = []
+    for _, group in groupby(rows, key=lambda row: row.id):
+        first_row, *other_rows = group
+        recipient_rows = [row for row in (first_row, *other_rows) if row.person_id is not None]
+        recipients = tuple(db.from_row(RecipientRow, row) for row in recipient_rows)
+        summons_rows.append(db.from_row(SummonsRow, first_row, recipients=recipients))
+    return tuple(summons_rows)
 
 
-def last_summons(session: Session, meeting_id: int, *wanted: ColumnElement[bool]) -> Summons | None:
+def find_last_summons(
+    session: Session, meeting_id: int, *conditions: ColumnElement[bool]
+) -> Summons | None:
     """Return the meeting's newest summons that matches the conditions, with its document."""
     return session.scalar(
         select(Summons)
-        .where(Summons.meeting_id == meeting_id, *wanted)
+        .where(Summons.meeting_id == meeting_id, *conditions)
         .order_by(Summons.version.desc())
         .limit(1)
         .options(joinedload(Summons.file_version))
@@ -206,10 +214,10 @@ def last_summons(session: Session, meeting_id: int, *wanted: ColumnElement[bool]
 
 
 def has_sent_from_klubba(session: Session, meeting_id: int) -> bool:
-    return last_summons(session, meeting_id, Summons.outside_on.is_(None)) is not None
+    return find_last_summons(session, meeting_id, Summons.outside_on.is_(None)) is not None
 
 
-def last_invitation(session: Session, meeting_id: int) -> str | None:
+def find_last_calendar_invitation(session: Session, meeting_id: int) -> str | None:
     """Return the iCalendar text of the newest summons e-mail about the meeting."""
     return session.scalar(
         select(OutboxMessage.calendar)
@@ -221,19 +229,21 @@ def last_invitation(session: Session, meeting_id: int) -> str | None:
     )
 
 
-def last_document(session: Session, meeting_id: int) -> Summons | None:
+def find_last_summons_with_document(session: Session, meeting_id: int) -> Summons | None:
     """Return the meeting's newest summons that has a document; a cancellation has none."""
-    return last_summons(session, meeting_id, Summons.file_version_id.is_not(None))
+    return find_last_summons(session, meeting_id, Summons.file_version_id.is_not(None))
 
 
-def summons(session: Session, *, meeting_id: int, version: int) -> Summons:
+def get_summons(session: Session, *, meeting_id: int, version: int) -> Summons:
     """Return one version of the summons with its document; a cancellation is NotFound."""
-    found = last_summons(session, meeting_id, Summons.version == version)
-    return db.or_404(found if found and found.file_version else None)
+    matching_summons = find_last_summons(session, meeting_id, Summons.version == version)
+    return db.or_404(
+        matching_summons if matching_summons and matching_summons.file_version else None
+    )
 
 
 @prepared
-def _story(*, meeting_id: int) -> Statement:
+def _select_history(*, meeting_id: int) -> Statement:
     own_items = select(AgendaItem.id).where(AgendaItem.meeting_id == meeting_id)
     about_items = and_(
         AuditEntry.subject_type == AgendaItem.__tablename__,
@@ -269,71 +279,75 @@ def _story(*, meeting_id: int) -> Statement:
     return select(both).order_by(both.c.step, both.c.id.desc())
 
 
-def story(session: Session, meeting: Meeting) -> Story:
+def load_history(session: Session, meeting: Meeting) -> Story:
     """Return a meeting's audit events and the latest time of each state change; one query."""
-    happened: list[StoryRow] = []
-    taken: dict[MeetingEvent, datetime] = {}
-    for row in db.fetch_rows(session, _story(meeting_id=meeting.id)):
+    events: list[StoryRow] = []
+    event_times: dict[MeetingEvent, datetime] = {}
+    for row in db.fetch_rows(session, _select_history(meeting_id=meeting.id)):
         if row.step:
-            taken.setdefault(MeetingEvent(row.action), row.at)
+            event_times.setdefault(MeetingEvent(row.action), row.at)
         else:
-            happened.append(StoryRow(row.at, row.who, row.action, row.sentence))
-    return Story(tuple(happened), taken)
+            events.append(StoryRow(row.at, row.who, row.action, row.sentence))
+    return Story(tuple(events), event_times)
 
 
-def meeting_whole(session: Session, meeting: Meeting, *, written: bool = True) -> MeetingWhole:
+def load_meeting_whole(
+    session: Session, meeting: Meeting, *, as_draft: bool = True
+) -> MeetingWhole:
     """Return everything that the meeting's page needs, in at most eight statements.
 
     ``as_draft`` gives the agenda as it is being written rather than as it was sent.
     """
     return MeetingWhole(
         meeting,
-        *papers(session, meeting, written=written),
-        convened=convened(session, meeting),
-        summonses=summonses(session, meeting.id) if meeting.state not in UNSENT else (),
-        story=story(session, meeting),
+        *load_papers(session, meeting, as_draft=as_draft),
+        convened=load_convened(session, meeting),
+        summonses=list_summonses(session, meeting.id) if meeting.state not in UNSENT else (),
+        story=load_history(session, meeting),
     )
 
 
-def called_by_seat(session: Session, seat: Seat) -> bool:
+def was_summoned_during_seat(session: Session, seat: Seat) -> bool:
     """Return whether the seat's holder has been summoned to a meeting within its term."""
-    within = [Meeting.held_on >= seat.valid_from]
+    in_term = [Meeting.held_on >= seat.valid_from]
     if seat.valid_to is not None:
-        within.append(Meeting.held_on <= seat.valid_to)
-    return _has_got(session, seat.person_id, Meeting.body_id == seat.body_id, *within)
+        in_term.append(Meeting.held_on <= seat.valid_to)
+    return _has_received_summons(session, seat.person_id, Meeting.body_id == seat.body_id, *in_term)
 
 
-def was_called(session: Session, meeting_id: int, person_id: int) -> bool:
+def was_summoned(session: Session, meeting_id: int, person_id: int) -> bool:
     """Return whether a person has been sent a summons to a meeting."""
-    return _has_got(session, person_id, Meeting.id == meeting_id)
+    return _has_received_summons(session, person_id, Meeting.id == meeting_id)
 
 
-def _has_got(session: Session, person_id: int, *wanted: ColumnElement[bool]) -> bool:
-    found = (
+def _has_received_summons(
+    session: Session, person_id: int, *conditions: ColumnElement[bool]
+) -> bool:
+    statement = (
         select(SummonsRecipient.id)
         .join(Summons, Summons.id == SummonsRecipient.summons_id)
         .join(Meeting, Meeting.id == Summons.meeting_id)
-        .where(SummonsRecipient.person_id == person_id, *wanted)
+        .where(SummonsRecipient.person_id == person_id, *conditions)
         .limit(1)
     )
-    return session.scalar(found) is not None
+    return session.scalar(statement) is not None
 
 
 def _newest_message_id() -> ColumnElement[int | None]:
     """Select a recipient's e-mail: the one to a corrected address, if there is one."""
-    again = aliased(OutboxMessage)
+    resent = aliased(OutboxMessage)
     newest = (
-        select(func.max(again.id))
-        .where(again.subject_type == SENT_AGAIN, again.subject_id == SummonsRecipient.id)
+        select(func.max(resent.id))
+        .where(resent.subject_type == SENT_AGAIN, resent.subject_id == SummonsRecipient.id)
         .correlate(SummonsRecipient)
     )
     return func.coalesce(newest.scalar_subquery(), SummonsRecipient.outbox_message_id)
 
 
-def deliveries(session: Session, summons_id: int) -> list[RecipientRow]:
+def list_deliveries(session: Session, summons_id: int) -> list[RecipientRow]:
     """Return a summons's recipients with delivery and opening status, in document order."""
     earlier, opened = aliased(Summons), aliased(SummonsOpening)
-    before = exists().where(
+    opened_earlier = exists().where(
         earlier.meeting_id == Summons.meeting_id,
         earlier.version < Summons.version,
         opened.summons_id == earlier.id,
@@ -341,9 +355,9 @@ def deliveries(session: Session, summons_id: int) -> list[RecipientRow]:
     )
     statement = (
         select(
-            *_GOT,
+            *_RECIPIENT_COLUMNS,
             SummonsOpening.first_at.label("opened_at"),
-            before.label("opened_earlier"),
+            opened_earlier.label("opened_earlier"),
         )
         .join(Summons, Summons.id == SummonsRecipient.summons_id)
         .outerjoin(OutboxMessage, OutboxMessage.id == _newest_message_id())
@@ -360,22 +374,22 @@ def deliveries(session: Session, summons_id: int) -> list[RecipientRow]:
     return db.fetch_all(session, RecipientRow, statement)
 
 
-def opened_at(session: Session, *, summons_id: int, person_id: int) -> datetime | None:
+def find_opened_at(session: Session, *, summons_id: int, person_id: int) -> datetime | None:
     """Return when a person first opened a summons, or None."""
-    opened = session.get(SummonsOpening, (summons_id, person_id))
-    return opened.first_at if opened else None
+    opening = session.get(SummonsOpening, (summons_id, person_id))
+    return opening.first_at if opening else None
 
 
-def read_before(
-    session: Session, *, sent: Summons, person_id: int
+def find_previously_opened_summons(
+    session: Session, *, current_summons: Summons, person_id: int
 ) -> tuple[Summons, datetime] | tuple[None, None]:
     """Return the last earlier summons that a person has opened, and when they did."""
     row = session.execute(
         select(Summons, SummonsOpening.first_at)
         .join(SummonsOpening, SummonsOpening.summons_id == Summons.id)
         .where(
-            Summons.meeting_id == sent.meeting_id,
-            Summons.version < sent.version,
+            Summons.meeting_id == current_summons.meeting_id,
+            Summons.version < current_summons.version,
             Summons.kind != SummonsKind.CANCELLATION,
             SummonsOpening.person_id == person_id,
         )
@@ -386,8 +400,10 @@ def read_before(
     return (row.Summons, row.first_at) if row else (None, None)
 
 
-def to_remind(session: Session, *, first: date, last: date) -> Sequence[Meeting]:
+def list_meetings_to_remind(session: Session, *, first: date, last: date) -> Sequence[Meeting]:
     """Return the summoned meetings of these days whose office wants a reminder, oldest first."""
     summoned = Meeting.state == MeetingState.SUMMONED
-    wanted = Meeting.remind_unopened.is_(True)
-    return meetings(session, wanted, summoned, Meeting.held_on.between(first, last))
+    wants_reminder = Meeting.remind_unopened.is_(True)
+    return list_meetings_where(
+        session, wants_reminder, summoned, Meeting.held_on.between(first, last)
+    )

@@ -14,11 +14,16 @@ from sqlalchemy.orm import Session, aliased
 from app.association.register.models import Record, RecordFile
 from app.documents.files.models import FileVersion
 from app.kernel.database import db
-from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, day_in_words
-from app.meetings.agenda.domain.agenda import ItemDetails, ItemKind, StandingPart, standing_of
+from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT, format_day_with_weekday
+from app.meetings.agenda.domain.agenda import (
+    ItemDetails,
+    ItemKind,
+    StandingPart,
+    classify_standing_heading,
+)
 from app.meetings.agenda.domain.changes import COLUMNS
 from app.meetings.agenda.models import Meeting, Summons
-from app.meetings.agenda.queries.agenda import agenda, annexes, numbered
+from app.meetings.agenda.queries.agenda import find_annex_by_number, list_annexes, load_agenda
 from app.meetings.agenda.queries.meetings import (
     AnnexRow,
     Convened,
@@ -28,13 +33,13 @@ from app.meetings.agenda.queries.meetings import (
     SentPapers,
 )
 
-_LAST = 2**31 - 1  # a version that no sending reaches
+_MAX_VERSION = 2**31 - 1  # a version that no sending reaches
 
 
-def time_and_place(meeting: Meeting) -> dict[str, str]:
+def format_time_and_place(meeting: Meeting) -> dict[str, str]:
     """Build the ``tid`` part of a summons context; pages show the same texts."""
     return {
-        "dag": day_in_words(meeting.held_on),
+        "dag": format_day_with_weekday(meeting.held_on),
         "klockslag": meeting.hours.text,
         "plats": meeting.place,
         "detaljer": meeting.details,
@@ -44,44 +49,48 @@ def time_and_place(meeting: Meeting) -> dict[str, str]:
 
 def is_moved(meeting: Meeting, sent: Summons) -> bool:
     """Return whether the meeting's day differs from the one in the summons."""
-    return bool(sent.data["tid"]["dag"] != day_in_words(meeting.held_on))
+    return bool(sent.data["tid"]["dag"] != format_day_with_weekday(meeting.held_on))
 
 
-def papers(session: Session, meeting: Meeting, *, written: bool) -> Papers:
+def load_papers(session: Session, meeting: Meeting, *, as_draft: bool) -> Papers:
     """Return the meeting's items and annexes: the draft for the office, else as sent.
 
     Items added at the meeting itself are always included. A meeting without a summons shows its
     draft to everyone who may read it.
     """
     unsent = meeting.state in UNSENT and not meeting.calendar_sequence
-    drafted = written or unsent
-    sent = None if drafted else sent_papers(session, meeting)
+    use_draft = as_draft or unsent
+    sent = None if use_draft else find_sent_papers(session, meeting)
     if sent is None:
-        found = annexes(session, meeting.id)
-        return Papers(agenda(session, meeting.id, found), found, time_and_place(meeting))
-    now = time_and_place(meeting)
+        annex_rows = list_annexes(session, meeting.id)
+        return Papers(
+            load_agenda(session, meeting.id, annex_rows), annex_rows, format_time_and_place(meeting)
+        )
+    current_time = format_time_and_place(meeting)
     # Pages show the current day, so do not put another day's hours beside it.
-    at = sent.time if sent.time.get("dag") == now["dag"] else now
+    shown_time = sent.time if sent.time.get("dag") == current_time["dag"] else current_time
     if meeting.state in AGENDA_OPEN:
-        return Papers(sent.items, sent.annexes, at, sent)
-    late = tuple(item for item in agenda(session, meeting.id, ()) if item.added_late)
-    return Papers((*sent.items, *late), sent.annexes, at, sent)
+        return Papers(sent.items, sent.annexes, shown_time, sent)
+    late_items = tuple(item for item in load_agenda(session, meeting.id, ()) if item.added_late)
+    return Papers((*sent.items, *late_items), sent.annexes, shown_time, sent)
 
 
-def sent_papers(
+def find_sent_papers(
     session: Session, meeting: Meeting, version: int | None = None
 ) -> SentPapers | None:
     """Return the contents of the newest summons with a document, optionally up to a version."""
-    newest = session.execute(_document(meeting.id, min(version or _LAST, _LAST))).first()
+    newest = session.execute(
+        _select_summons_document(meeting.id, min(version or _MAX_VERSION, _MAX_VERSION))
+    ).first()
     if newest is None:
         return None
-    number, file_id, data = newest
-    files = session.execute(_files(meeting.case_id, file_id)).all()
-    return _read(number, data or "{}", files)
+    summons_version, file_id, context_json = newest
+    files = session.execute(_select_summons_files(meeting.case_id, file_id)).all()
+    return _parse_sent_papers(summons_version, context_json or "{}", files)
 
 
-def annex_read(
-    session: Session, meeting: Meeting, number: int, *, written: bool, version: int | None = None
+def get_annex_for_reader(
+    session: Session, meeting: Meeting, number: int, *, as_draft: bool, version: int | None = None
 ) -> AnnexRow:
     """Return the annex with a number, as this reader sees the papers; raises NotFound.
 
@@ -90,21 +99,23 @@ def annex_read(
     those of the minutes.
     """
     if version is None:
-        written = written or meeting.state not in AGENDA_OPEN
-        found = numbered(papers(session, meeting, written=written).annexes, number)
-        if found is not None:
-            return found
-    sent = sent_papers(session, meeting, version)
-    return db.or_404(numbered(sent.annexes, number) if sent else None)
+        as_draft = as_draft or meeting.state not in AGENDA_OPEN
+        annex_row = find_annex_by_number(
+            load_papers(session, meeting, as_draft=as_draft).annexes, number
+        )
+        if annex_row is not None:
+            return annex_row
+    sent = find_sent_papers(session, meeting, version)
+    return db.or_404(find_annex_by_number(sent.annexes, number) if sent else None)
 
 
-def sent_data(session: Session, meeting_id: int) -> str | None:
+def find_sent_context_json(session: Session, meeting_id: int) -> str | None:
     """Return the newest summons's template context as JSON; None if none has been sent."""
-    newest = session.execute(_document(meeting_id, _LAST)).first()
+    newest = session.execute(_select_summons_document(meeting_id, _MAX_VERSION)).first()
     return newest.data if newest else None
 
 
-def _document(meeting_id: int, version: int) -> Select[*tuple[Any, ...]]:
+def _select_summons_document(meeting_id: int, version: int) -> Select[*tuple[Any, ...]]:
     return (
         select(Summons.version, FileVersion.id, cast(FileVersion.data, Text).label("data"))
         .join(FileVersion, FileVersion.id == Summons.file_version_id)
@@ -114,7 +125,7 @@ def _document(meeting_id: int, version: int) -> Select[*tuple[Any, ...]]:
     )
 
 
-def _files(case_id: int, file_id: int) -> Select[*tuple[Any, ...]]:
+def _select_summons_files(case_id: int, file_id: int) -> Select[*tuple[Any, ...]]:
     """Select the files that were registered with a summons, in annex order."""
     summons = aliased(RecordFile)
     return (
@@ -137,58 +148,65 @@ def _files(case_id: int, file_id: int) -> Select[*tuple[Any, ...]]:
     )
 
 
-def _read(version: int, data: str, files: Sequence[tuple[Any, ...]]) -> SentPapers:
-    context = json.loads(data)
-    found = tuple(_annexes(context, files))
+def _parse_sent_papers(
+    version: int, context_json: str, files: Sequence[tuple[Any, ...]]
+) -> SentPapers:
+    context = json.loads(context_json)
+    annex_rows = tuple(_parse_annexes(context, files))
     return SentPapers(
         version,
         context.get("tid", {}),
         str(context.get("sammankallande", "")),
-        Convened(*(_people(context.get(column, ())) for column in COLUMNS)),
+        Convened(*(_parse_convenees(context.get(column, ())) for column in COLUMNS)),
         tuple(
-            _item(item, place, found) for place, item in enumerate(context.get("arenden", ()), 1)
+            _parse_item(item, position, annex_rows)
+            for position, item in enumerate(context.get("arenden", ()), 1)
         ),
-        tuple(sorted(found, key=lambda annex: annex.number)),
+        tuple(sorted(annex_rows, key=lambda annex: annex.number)),
     )
 
 
-def _people(column: Iterable[Mapping[str, str]]) -> tuple[Convenee, ...]:
+def _parse_convenees(column: Iterable[Mapping[str, str]]) -> tuple[Convenee, ...]:
     return tuple(
-        Convenee(0, one["namn"], one["roll"], one["organisation"], "", required=True)
-        for one in column
+        Convenee(0, person["namn"], person["roll"], person["organisation"], "", required=True)
+        for person in column
     )
 
 
-def _annexes(context: Mapping[str, Any], files: Sequence[tuple[Any, ...]]) -> Iterator[AnnexRow]:
+def _parse_annexes(
+    context: Mapping[str, Any], files: Sequence[tuple[Any, ...]]
+) -> Iterator[AnnexRow]:
     """Yield every annex that the summons names with its file.
 
     A summons of the first release names no checksums: there the files come in the numbers' order.
     """
-    named: list[tuple[int | None, Mapping[str, str]]] = [
+    listed_annexes: list[tuple[int | None, Mapping[str, str]]] = [
         (item["id"], annex) for item in context.get("arenden", ()) for annex in item["bilagor"]
     ]
-    named += [(None, annex) for annex in context.get("ovriga_bilagor", ())]
-    named.sort(key=lambda pair: int(pair[1]["nr"]))
-    by_sum = {file[-1]: file for file in files}
-    in_order = files if len(files) == len(named) else [None] * len(named)
-    for (item_id, annex), placed in zip(named, in_order, strict=True):
-        file = by_sum.get(annex.get("sha256", ""), placed)
+    listed_annexes += [(None, annex) for annex in context.get("ovriga_bilagor", ())]
+    listed_annexes.sort(key=lambda pair: int(pair[1]["nr"]))
+    files_by_sha256 = {file[-1]: file for file in files}
+    in_order = files if len(files) == len(listed_annexes) else [None] * len(listed_annexes)
+    for (item_id, annex), file_by_position in zip(listed_annexes, in_order, strict=True):
+        file = files_by_sha256.get(annex.get("sha256", ""), file_by_position)
         if file is not None:
-            found = AnnexRow(0, int(annex["nr"]), annex["titel"], item_id, *file)
-            yield found._replace(secrecy=annex.get("sekretess", ""))
+            annex_row = AnnexRow(0, int(annex["nr"]), annex["titel"], item_id, *file)
+            yield annex_row._replace(secrecy=annex.get("sekretess", ""))
 
 
-def _item(item: Mapping[str, Any], place: int, found: Sequence[AnnexRow]) -> ItemRow:
+def _parse_item(item: Mapping[str, Any], position: int, annex_rows: Sequence[AnnexRow]) -> ItemRow:
     """Return an item as a row like those of the agenda; its background is the frozen blocks."""
     blocks = item["bakgrund"] or [{"punkt": point} for point in item["punkter"]]
     return ItemRow(
         label=item["nr"],
         clauses=tuple(item["att"]),
-        annexes=tuple(annex for annex in found if annex.item_id == item["id"]),
+        annexes=tuple(annex for annex in annex_rows if annex.item_id == item["id"]),
         id=item["id"],
-        position=place,
-        kind=ItemKind(item["slag"]) if "slag" in item else _kind(item),
-        standing=StandingPart(item["fast"]) if "fast" in item else standing_of(item["rubrik"]),
+        position=position,
+        kind=ItemKind(item["slag"]) if "slag" in item else _guess_item_kind(item),
+        standing=StandingPart(item["fast"])
+        if "fast" in item
+        else classify_standing_heading(item["rubrik"]),
         heading=item["rubrik"],
         background=json.dumps(blocks, ensure_ascii=False) if blocks else "",
         presenter=item["foredragande"].removeprefix("Föredragande: "),
@@ -201,7 +219,7 @@ def _item(item: Mapping[str, Any], place: int, found: Sequence[AnnexRow]) -> Ite
     )
 
 
-def _kind(item: Mapping[str, Any]) -> ItemKind:
+def _guess_item_kind(item: Mapping[str, Any]) -> ItemKind:
     """Guess the kind of an item in a summons of the first release, which does not name it."""
     if item.get("val"):
         return ItemKind.ELECTION

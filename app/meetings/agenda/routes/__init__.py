@@ -41,44 +41,44 @@ class DayConverter(BaseConverter):
         return value if isinstance(value, str) else date_slug(value)
 
 
-def meeting_for(day: date, needed: Permission) -> Meeting:
+def get_authorized_meeting(day: date, permission: Permission) -> Meeting:
     """Return the day's meeting if the user has the permission; else raise 403 or 404."""
-    meeting = queries.meeting_on(db.session(), day)
+    meeting = queries.get_meeting_on(db.session(), day)
     authorize(READ_MEETINGS, meeting)
-    if needed is READ_AGENDA and not needed.allows(current_actor(), meeting):
+    if permission is READ_AGENDA and not permission.allows(current_actor(), meeting):
         raise NotFound  # a draft is hidden from users who may not read it (rule O5)
-    authorize(needed, meeting)
+    authorize(permission, meeting)
     return meeting
 
 
 def may_open(endpoint: str, meeting: Meeting | None = None) -> bool:
     """Return whether the endpoint exists and the current user may open it."""
-    needed = getattr(current_app.view_functions.get(endpoint), "permission", None)
-    return needed is not None and require_actor().may(needed, meeting)
+    permission = getattr(current_app.view_functions.get(endpoint), "permission", None)
+    return permission is not None and require_actor().may(permission, meeting)
 
 
-def lead_on(moved: MovedMeeting) -> ViewResponse:
+def redirect_moved_meeting(error: MovedMeeting) -> ViewResponse:
     """Redirect a URL with a meeting's old day to the same page for its new day."""
-    if request.endpoint is None or not _finds(current_actor(), moved.meeting):
+    if request.endpoint is None or not _may_follow_move(current_actor(), error.meeting):
         return current_app.make_response(current_app.handle_user_exception(NotFound()))
     values = {**request.args.to_dict(flat=False), **(request.view_args or {})}
-    target = url_for(request.endpoint, **{**values, "day": moved.meeting.day})
-    whole = request.method not in {"GET", "HEAD"}
-    code = HTTPStatus.TEMPORARY_REDIRECT if whole else HTTPStatus.FOUND
+    target = url_for(request.endpoint, **{**values, "day": error.meeting.day})
+    keep_method = request.method not in {"GET", "HEAD"}
+    code = HTTPStatus.TEMPORARY_REDIRECT if keep_method else HTTPStatus.FOUND
     return cast("Response", redirect(target, code))
 
 
-def _finds(actor: Actor | None, meeting: Meeting) -> bool:
+def _may_follow_move(actor: Actor | None, meeting: Meeting) -> bool:
     """Return whether the actor may learn a meeting's new day: as reader or as recipient."""
     return READ_MEETINGS.allows(actor, meeting) or (
-        actor is not None and sending.was_called(db.session(), meeting.id, actor.person_id)
+        actor is not None and sending.was_summoned(db.session(), meeting.id, actor.person_id)
     )
 
 
 _S = MeetingState
-_EVERY = frozenset(_S)
+_ALL_STATES = frozenset(_S)
 _WRITING = frozenset({_S.IN_SESSION, _S.MINUTES_DRAFTING})
-_AFTER = _EVERY - NOT_OVER - {_S.CANCELLED}
+_AFTER = _ALL_STATES - NOT_OVER - {_S.CANCELLED}
 
 
 class Tab(NamedTuple):
@@ -88,13 +88,15 @@ class Tab(NamedTuple):
     leads: tuple[tuple[str, frozenset[MeetingState]], ...]
     covers: tuple[str, ...]
 
-    def covered(self, endpoint: str) -> int:
+    def match_length(self, endpoint: str) -> int:
         """Return the length of the longest prefix that matches the endpoint; 0 for none."""
-        return max((len(one) for one in self.covers if endpoint.startswith(one)), default=0)
+        return max(
+            (len(prefix) for prefix in self.covers if endpoint.startswith(prefix)), default=0
+        )
 
 
 TABS = (
-    Tab("Dagordning", (("meetings.workspace", _EVERY),), ("meetings.", "reading.")),
+    Tab("Dagordning", (("meetings.workspace", _ALL_STATES),), ("meetings.", "reading.")),
     Tab(
         "Kallade och närvaro",
         (
@@ -110,7 +112,7 @@ TABS = (
     ),
     Tab(
         "Kallelse",
-        (("meetings.summons", _EVERY),),
+        (("meetings.summons", _ALL_STATES),),
         ("meetings.summons", "meetings.sen", "packets."),
     ),
     Tab(
@@ -126,25 +128,25 @@ TABS = (
             *("publication.", "dispatch.", "correction.", "disclosure."),
         ),
     ),
-    Tab("Händelser", (("meetings.events", _EVERY),), ("meetings.events",)),
+    Tab("Händelser", (("meetings.events", _ALL_STATES),), ("meetings.events",)),
 )
 
 
-def tabs_of(meeting: Meeting) -> list[dict[str, str | bool]]:
+def build_meeting_tabs(meeting: Meeting) -> list[dict[str, str | bool]]:
     """Return the meeting's tabs that the user may open, with the current one marked."""
     if not READ_MEETINGS.allows(current_actor(), meeting):
         return []
-    here = request.endpoint or ""
-    current = max(TABS, key=lambda tab: tab.covered(here))
-    leads = ((tab, _lead(tab, meeting)) for tab in TABS)
+    endpoint = request.endpoint or ""
+    current = max(TABS, key=lambda tab: tab.match_length(endpoint))
+    targets = ((tab, _find_tab_endpoint(tab, meeting)) for tab in TABS)
     return [
-        {"label": tab.label, "href": url_for(to, day=meeting.day), "current": tab is current}
-        for tab, to in leads
-        if to
+        {"label": tab.label, "href": url_for(target, day=meeting.day), "current": tab is current}
+        for tab, target in targets
+        if target
     ]
 
 
-def _lead(tab: Tab, meeting: Meeting) -> str | None:
+def _find_tab_endpoint(tab: Tab, meeting: Meeting) -> str | None:
     """Return the endpoint that a tab opens for this user and meeting state, or None."""
-    there = (one for one, states in tab.leads if meeting.state in states)
-    return next((one for one in there if may_open(one, meeting)), None)
+    candidates = (endpoint for endpoint, states in tab.leads if meeting.state in states)
+    return next((endpoint for endpoint in candidates if may_open(endpoint, meeting)), None)

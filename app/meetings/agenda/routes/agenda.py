@@ -18,7 +18,7 @@ from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import GET_POST, ViewResponse
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import domain, forms, queries, routes
-from app.meetings.agenda.domain.agenda import KIND_WORDS, ItemAccess, starting_times
+from app.meetings.agenda.domain.agenda import KIND_WORDS, ItemAccess, format_starting_times
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.policies import (
     PLAN_MEETINGS,
@@ -31,7 +31,7 @@ from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.routes import parts, sheet
 from app.meetings.agenda.services import agenda as agenda_services
 from app.meetings.agenda.services import annexes, offers, waiting
-from app.meetings.minutes.queries.frozen import signs_with_annex
+from app.meetings.minutes.queries.frozen import is_signer_for_annex
 
 _AGENDA = "/<day:day>/dagordning"
 _ITEM = f"{_AGENDA}/<int:item_id>"
@@ -39,16 +39,19 @@ _COPIED = "Ärendena är kopierade. Läs igenom dem."
 _ANNEX = "/<day:day>/bilaga/<int:number>"
 
 
-def _notes(meeting: Meeting, items: Sequence[queries.ItemRow]) -> dict[int, str]:
+def _map_item_summaries(meeting: Meeting, items: Sequence[queries.ItemRow]) -> dict[int, str]:
     """Return each item's one-line summary (planned time and contents) by item id."""
-    times = starting_times(meeting.starts_at, [row.details.planned_minutes for row in items])
-    return {row.id: ", ".join(_note(row, at)) for row, at in zip(items, times, strict=True)}
+    times = format_starting_times(meeting.starts_at, [row.details.planned_minutes for row in items])
+    return {
+        row.id: ", ".join(_iter_summary_parts(row, start_time))
+        for row, start_time in zip(items, times, strict=True)
+    }
 
 
-def _note(item: queries.ItemRow, at: str) -> Iterator[str]:
+def _iter_summary_parts(item: queries.ItemRow, start_time: str) -> Iterator[str]:
     """Yield "ca kl. 10.15", "Beslut", "2 att-satser", "bilaga 5", whichever apply."""
-    if at:
-        yield at
+    if start_time:
+        yield start_time
     if item.standing is domain.StandingPart.NONE:
         yield KIND_WORDS[item.kind]
     if item.clauses:
@@ -65,20 +68,20 @@ def _note(item: queries.ItemRow, at: str) -> Iterator[str]:
 @requires(READ_AGENDA)
 def agenda(day: date) -> ViewResponse:
     """Show the agenda: editable for the office until the meeting begins, else read-only."""
-    meeting = routes.meeting_for(day, READ_AGENDA)
-    office = require_actor().may(PLAN_MEETINGS, meeting)
+    meeting = routes.get_authorized_meeting(day, READ_AGENDA)
+    may_plan = require_actor().may(PLAN_MEETINGS, meeting)
     is_open = meeting.state in domain.AGENDA_OPEN
-    if office and is_open:
+    if may_plan and is_open:
         return sheet.render_sheet(meeting, request.args.get("oppen", type=int))
-    items = queries.papers(db.session(), meeting, written=office).items
+    items = queries.load_papers(db.session(), meeting, as_draft=may_plan).items
     return render_template(
         "meetings/agenda/agenda.html",
         meeting=meeting,
         items=items,
-        times=parts.times_of(items, meeting.starts_at),
+        times=parts.list_item_start_times(items, meeting.starts_at),
         may_wish=is_open and require_actor().may(WISH_MATTER, meeting),
         kinds=KIND_WORDS,
-        may_plan=office,
+        may_plan=may_plan,
     )
 
 
@@ -86,98 +89,107 @@ def agenda(day: date) -> ViewResponse:
 @requires(PLAN_MEETINGS)
 def order(day: date) -> ViewResponse:
     """Move one item ("up:5", "down:5"), or put all in the order that was dragged."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     dragged = request.form.get("order", "")
-    act, _, number = request.form.get("do", "").partition(":")
-    shown = [int(part) for part in dragged.split(",") if part.isdigit()]
-    moved = request.form.get("moved", 0, type=int)
+    direction, _, number = request.form.get("do", "").partition(":")
+    page_order = [int(part) for part in dragged.split(",") if part.isdigit()]
+    moved_id = request.form.get("moved", 0, type=int)
     with db.transaction() as session:
         if dragged:
-            wanted = _with_one_moved(meeting, shown, moved)
+            new_order = _apply_drag_to_stored_order(meeting, page_order, moved_id)
             agenda_services.order_items(
-                session, actor=require_actor(), meeting=meeting, order=wanted
+                session, actor=require_actor(), meeting=meeting, order=new_order
             )
-        elif act in {"up", "down"} and number.isdigit():
-            step = -1 if act == "up" else 1
+        elif direction in {"up", "down"} and number.isdigit():
+            step = -1 if direction == "up" else 1
             agenda_services.move_item(
                 session, actor=require_actor(), meeting=meeting, item_id=int(number), step=step
             )
     if web.wants_json():
-        rows = item_queries.agenda(db.session(), meeting.id)
-        if dragged and [row.id for row in rows] != shown:
+        rows = item_queries.load_agenda(db.session(), meeting.id)
+        if dragged and [row.id for row in rows] != page_order:
             return jsonify(error=409), 409  # the browser reloads the page
-        notes = _notes(meeting, rows)
+        notes = _map_item_summaries(meeting, rows)
         return jsonify(rows={r.id: {"number": r.label, "note": notes[r.id]} for r in rows})
-    moved = int(number) if number.isdigit() else moved
-    _announce_position(meeting, moved)
-    return sheet.redirect_to_row(day, moved)
+    moved_id = int(number) if number.isdigit() else moved_id
+    _announce_position(meeting, moved_id)
+    return sheet.redirect_to_row(day, moved_id)
 
 
 def _announce_position(meeting: Meeting, item_id: int) -> None:
-    for row in item_queries.agenda(db.session(), meeting.id):
+    for row in item_queries.load_agenda(db.session(), meeting.id):
         if row.id == item_id:
             flash(f"”{row.heading}” är nu ärende {row.label}.", "unseen")
 
 
-def _with_one_moved(meeting: Meeting, shown: list[int], moved: int) -> list[int]:
+def _apply_drag_to_stored_order(
+    meeting: Meeting, page_order: list[int], moved_id: int
+) -> list[int]:
     """Return the stored order with the dragged item placed as it is on the user's page."""
-    stored = [item.id for item in item_queries.items(db.session(), meeting.id)]
-    if moved not in shown or sorted(shown) != sorted(stored):
-        return shown
-    stored.remove(moved)
-    at = shown.index(moved)
-    stored.insert(stored.index(shown[at - 1]) + 1 if at else 0, moved)
-    return stored
+    stored_order = [item.id for item in item_queries.list_item_entities(db.session(), meeting.id)]
+    if moved_id not in page_order or sorted(page_order) != sorted(stored_order):
+        return page_order
+    stored_order.remove(moved_id)
+    index = page_order.index(moved_id)
+    stored_order.insert(stored_order.index(page_order[index - 1]) + 1 if index else 0, moved_id)
+    return stored_order
 
 
 @routes.pages.route(f"{_AGENDA}/nytt", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def new_item(day: date) -> ViewResponse:
     """Add an agenda item from the full form; GET redirects to the agenda's new row."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     if request.method != "POST":
         under = request.args.get("under")
         return web.redirect_to("meetings.agenda", day=day, under=under, _anchor="nytt-arende")
-    once = request.form.get("once", "")
+    form_token = request.form.get("once", "")
     # If the item exists, the form was submitted before but the response was lost.
-    return _edit(meeting, item_queries.item_of_form(db.session(), meeting, once))
+    return _handle_item_form(
+        meeting, item_queries.find_item_created_by_form(db.session(), meeting, form_token)
+    )
 
 
 @routes.pages.route(_ITEM, methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def item(day: date, item_id: int) -> ViewResponse:
     """Save an agenda item; an autosave gets the new version number in the response."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
-    found = item_queries.item(db.session(), meeting_id=meeting.id, item_id=item_id)
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
+    agenda_item = item_queries.get_item(db.session(), meeting_id=meeting.id, item_id=item_id)
     if request.method != "POST":
         return sheet.redirect_to_item(day, item_id)
-    return _edit(meeting, found)
+    return _handle_item_form(meeting, agenda_item)
 
 
-def _edit(meeting: Meeting, found: AgendaItem | None) -> ViewResponse:
-    form = sheet.build_item_form(found)
+def _handle_item_form(meeting: Meeting, agenda_item: AgendaItem | None) -> ViewResponse:
+    form = sheet.build_item_form(agenda_item)
     if form.edit_rows_or_validate():
-        stored = None
+        saved_item = None
         for _ in form.save_attempts():
-            stored = form.run_for_result(_store, meeting, found, form)
-        if stored:
-            return _finish_save(meeting, form, stored)
+            saved_item = form.run_for_result(_save_item, meeting, agenda_item, form)
+        if saved_item:
+            return _finish_save(meeting, form, saved_item)
     if form.summary_errors and web.wants_json():
         return web.autosave_failed(form)
-    return sheet.render_sheet(meeting, found.id if found else None, item_form=form)
+    return sheet.render_sheet(meeting, agenda_item.id if agenda_item else None, item_form=form)
 
 
-def _store(
-    session: Session, meeting: Meeting, found: AgendaItem | None, form: forms.ItemForm
+def _save_item(
+    session: Session, meeting: Meeting, agenda_item: AgendaItem | None, form: forms.ItemForm
 ) -> AgendaItem:
-    at: dict[str, Any] = {"actor": require_actor(), "meeting": meeting}
-    if found is None:
+    common_kwargs: dict[str, Any] = {"actor": require_actor(), "meeting": meeting}
+    if agenda_item is None:
         return agenda_services.add_item(
-            session, **at, once=form.once.data or "", **form.to_values()
+            session, **common_kwargs, once=form.once.data or "", **form.to_values()
         )
-    version, by_itself = form.version.data or 0, web.wants_json()
+    version, is_autosave = form.version.data or 0, web.wants_json()
     return agenda_services.edit_item(
-        session, **at, item_id=found.id, version=version, autosaved=by_itself, **form.to_values()
+        session,
+        **common_kwargs,
+        item_id=agenda_item.id,
+        version=version,
+        autosaved=is_autosave,
+        **form.to_values(),
     )
 
 
@@ -187,14 +199,14 @@ def _finish_save(meeting: Meeting, form: forms.ItemForm, item: AgendaItem) -> Vi
     The row's buttons save first, so that no text is lost.
     """
     if web.wants_json():
-        address = url_for("meetings.item", day=meeting.day, item_id=item.id)
+        url = url_for("meetings.item", day=meeting.day, item_id=item.id)
         regions = sheet.render_regions(meeting)
-        return web.autosave_ok(form, version=item.version_id, address=address, regions=regions)
+        return web.autosave_ok(form, version=item.version_id, address=url, regions=regions)
     if any(request.files.getlist("file")):
-        files = forms.AnnexForm()
-        if not _takes_files(files, meeting, item.id):
-            return sheet.render_sheet(meeting, item.id, refused=files)
-        _announce_annexes(files)
+        annex_form = forms.AnnexForm()
+        if not _save_uploaded_annexes(annex_form, meeting, item.id):
+            return sheet.render_sheet(meeting, item.id, refused=annex_form)
+        _announce_annexes(annex_form)
     if step := {"up": -1, "down": 1}.get(request.form.get("move", "")):
         form.run_service(
             agenda_services.move_item,
@@ -216,24 +228,26 @@ def _finish_save(meeting: Meeting, form: forms.ItemForm, item: AgendaItem) -> Vi
 @requires(PLAN_MEETINGS)
 def remove_item(day: date, item_id: int) -> ViewResponse:
     """Confirm, then remove an item from the agenda."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
-    found = _row(meeting, item_id)
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
+    item_row = _get_item_row_or_404(meeting, item_id)
     if request.method == "POST":
         with db.transaction() as session:
             agenda_services.remove_item(
                 session, actor=require_actor(), meeting=meeting, item_id=item_id
             )
         return web.flash_and_redirect(
-            f"Ärendet ”{found.heading}” är borttaget från dagordningen.", "meetings.agenda", day=day
+            f"Ärendet ”{item_row.heading}” är borttaget från dagordningen.",
+            "meetings.agenda",
+            day=day,
         )
-    back = parts.item_url(day, item_id)
+    back_url = parts.item_url(day, item_id)
     return render_template(
-        "meetings/agenda/remove_item.html", meeting=meeting, item=found, back=back
+        "meetings/agenda/remove_item.html", meeting=meeting, item=item_row, back=back_url
     )
 
 
-def _row(meeting: Meeting, item_id: int) -> queries.ItemRow:
-    rows = item_queries.agenda(db.session(), meeting.id)
+def _get_item_row_or_404(meeting: Meeting, item_id: int) -> queries.ItemRow:
+    rows = item_queries.load_agenda(db.session(), meeting.id)
     return db.or_404(next((row for row in rows if row.id == item_id), None))
 
 
@@ -241,14 +255,14 @@ def _row(meeting: Meeting, item_id: int) -> queries.ItemRow:
 @requires(PLAN_MEETINGS)
 def item_annexes(day: date, item_id: int) -> ViewResponse:
     """Add the files dropped on an agenda row as annexes, all or none."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
-    _row(meeting, item_id)
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
+    _get_item_row_or_404(meeting, item_id)
     if request.method != "POST":
         return sheet.redirect_to_item(day, item_id)
     if meeting.state not in domain.AGENDA_OPEN:
         raise NotFound
     form = forms.AnnexForm()
-    if not _takes_files(form, meeting, item_id):
+    if not _save_uploaded_annexes(form, meeting, item_id):
         return sheet.render_sheet(meeting, item_id, refused=form)
     _announce_annexes(form)
     return sheet.redirect_to_row(day, item_id)
@@ -259,7 +273,7 @@ def _announce_annexes(form: forms.AnnexForm) -> None:
     flash("Bilagan är tillagd." if is_single else "Bilagorna är tillagda.", "unseen")
 
 
-def _takes_files(form: forms.AnnexForm, meeting: Meeting, item_id: int) -> bool:
+def _save_uploaded_annexes(form: forms.AnnexForm, meeting: Meeting, item_id: int) -> bool:
     """Save all uploaded files as annexes, or none; return whether they were saved."""
     if not form.validate_on_submit():
         return False
@@ -285,69 +299,85 @@ def annex(day: date, number: int) -> ViewResponse:
 
     ``?kallelse=2`` asks for the one sent with that version of the summons.
     """
-    return web.download_stored(_readable(day, number, request.args.get("kallelse", type=int)))
+    return web.download_stored(
+        _get_readable_annex(day, number, request.args.get("kallelse", type=int))
+    )
 
 
-def _numbered(meeting: Meeting, number: int) -> queries.AnnexRow:
-    return db.or_404(item_queries.numbered(item_queries.annexes(db.session(), meeting.id), number))
+def _get_annex_or_404(meeting: Meeting, number: int) -> queries.AnnexRow:
+    return db.or_404(
+        item_queries.find_annex_by_number(
+            item_queries.list_annexes(db.session(), meeting.id), number
+        )
+    )
 
 
-def _readable(day: date, number: int, version: int | None) -> queries.AnnexRow:
+def _get_readable_annex(day: date, number: int, version: int | None) -> queries.AnnexRow:
     """Return an annex that the user may read; a signer may even after their seat has ended."""
     session = db.session()
-    meeting = queries.meeting_on(session, day)
-    found = item_queries.numbered(item_queries.annexes(session, meeting.id), number)
-    if version or found is None or not signs_with_annex(session, require_actor(), found):
-        written = require_actor().may(PLAN_MEETINGS, routes.meeting_for(day, READ_AGENDA))
-        found = queries.annex_read(session, meeting, number, written=written, version=version)
-    authorize(READ_ANNEX, found)
-    return found
+    meeting = queries.get_meeting_on(session, day)
+    annex_row = item_queries.find_annex_by_number(
+        item_queries.list_annexes(session, meeting.id), number
+    )
+    if version or annex_row is None or not is_signer_for_annex(session, require_actor(), annex_row):
+        may_plan = require_actor().may(
+            PLAN_MEETINGS, routes.get_authorized_meeting(day, READ_AGENDA)
+        )
+        annex_row = queries.get_annex_for_reader(
+            session, meeting, number, as_draft=may_plan, version=version
+        )
+    authorize(READ_ANNEX, annex_row)
+    return annex_row
 
 
 @routes.pages.route(f"{_ANNEX}/andra", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def edit_annex(day: date, number: int) -> ViewResponse:
     """Give an annex another title, or mark it as one that may be secret."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
-    found = _numbered(meeting, number)
-    form = forms.RenameForm(obj=found, version=found.id)
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
+    annex_row = _get_annex_or_404(meeting, number)
+    form = forms.RenameForm(obj=annex_row, version=annex_row.id)
     if form.is_stale():  # numbers move
         return web.redirect_to("meetings.agenda", day=day)
-    back = parts.item_url(day, found.item_id)
+    back_url = parts.item_url(day, annex_row.item_id)
     if form.run_on_submit(annexes.edit_annex, meeting=meeting, number=number):
         flash("Bilagan är ändrad.", "success")
-        return sheet.redirect_to_item(day, found.item_id)
-    return form.render("meetings/agenda/rename_annex.html", meeting=meeting, annex=found, back=back)
+        return sheet.redirect_to_item(day, annex_row.item_id)
+    return form.render(
+        "meetings/agenda/rename_annex.html", meeting=meeting, annex=annex_row, back=back_url
+    )
 
 
 @routes.pages.route(f"{_ANNEX}/ta-bort", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def remove_annex(day: date, number: int) -> ViewResponse:
     """Confirm, then remove an annex."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
-    found = _numbered(meeting, number)
-    form = VersionForm(version=found.id)
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
+    annex_row = _get_annex_or_404(meeting, number)
+    form = VersionForm(version=annex_row.id)
     if form.is_stale():
         return web.redirect_to("meetings.agenda", day=day)
     if request.method == "POST":
         with db.transaction() as session:
             annexes.remove_annex(session, actor=require_actor(), meeting=meeting, number=number)
-        flash(f"Bilagan ”{found.title}” är borttagen.", "success")
-        return sheet.redirect_to_item(day, found.item_id)
-    back = parts.item_url(day, found.item_id)
-    return form.render("meetings/agenda/remove_annex.html", meeting=meeting, annex=found, back=back)
+        flash(f"Bilagan ”{annex_row.title}” är borttagen.", "success")
+        return sheet.redirect_to_item(day, annex_row.item_id)
+    back_url = parts.item_url(day, annex_row.item_id)
+    return form.render(
+        "meetings/agenda/remove_annex.html", meeting=meeting, annex=annex_row, back=back_url
+    )
 
 
 @routes.pages.route(f"{_ITEM}/medforfattare", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def authors(day: date, item_id: int) -> ViewResponse:
     """Show and save the choice of an item's co-authors."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     session = db.session()
-    item = item_queries.item(session, meeting_id=meeting.id, item_id=item_id)
-    form = forms.AuthorsForm(data={"people": item_queries.author_ids(session, item.id)})
-    known = item_queries.possible_authors(session)
-    form.people.choices = {str(person_id): name for person_id, name in known.items()}
+    item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
+    form = forms.AuthorsForm(data={"people": item_queries.list_author_ids(session, item.id)})
+    names_by_id = item_queries.map_possible_authors(session)
+    form.people.choices = {str(person_id): name for person_id, name in names_by_id.items()}
     if form.validate_on_submit() and form.run_service(
         waiting.set_authors,
         actor=require_actor(),
@@ -360,12 +390,12 @@ def authors(day: date, item_id: int) -> ViewResponse:
     return form.render("meetings/agenda/authors.html", meeting=meeting, item=item)
 
 
-def _item_to_write(day: date, item_id: int) -> tuple[Meeting, AgendaItem]:
+def _get_writable_item_or_404(day: date, item_id: int) -> tuple[Meeting, AgendaItem]:
     """Return the meeting and item if the user may write the item; else raise NotFound."""
     session = db.session()
-    meeting = queries.meeting_on(session, day)
-    item = item_queries.item(session, meeting_id=meeting.id, item_id=item_id)
-    access = ItemAccess(frozenset(item_queries.author_ids(session, item.id)))
+    meeting = queries.get_meeting_on(session, day)
+    item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
+    access = ItemAccess(frozenset(item_queries.list_author_ids(session, item.id)))
     if meeting.state not in domain.AGENDA_OPEN or not require_actor().may(WRITE_ITEM, access):
         raise NotFound
     return meeting, item
@@ -375,8 +405,8 @@ def _item_to_write(day: date, item_id: int) -> tuple[Meeting, AgendaItem]:
 @requires(WRITE_ITEM)
 def write_item(day: date, item_id: int) -> ViewResponse:
     """Let a co-author edit an item's background and proposal."""
-    meeting, item = _item_to_write(day, item_id)
-    form = forms.AuthorForm(data=forms.typed(item))
+    meeting, item = _get_writable_item_or_404(day, item_id)
+    form = forms.AuthorForm(data=forms.item_form_data(item))
     rows_changed = form.is_submitted() and form.apply_row_action(request.form.get("do", ""))
     if not rows_changed and form.run_on_submit(
         agenda_services.edit_item,
@@ -387,8 +417,8 @@ def write_item(day: date, item_id: int) -> ViewResponse:
     ):
         if web.wants_json():
             return web.autosave_ok(form, version=item.version_id)
-        words = f"Ärendet ”{item.heading}” är sparat."
-        return web.flash_and_redirect(words, "meetings.write_item", day=day, item_id=item_id)
+        message = f"Ärendet ”{item.heading}” är sparat."
+        return web.flash_and_redirect(message, "meetings.write_item", day=day, item_id=item_id)
     if form.summary_errors and web.wants_json():
         return web.autosave_failed(form)
     session = db.session()
@@ -397,8 +427,8 @@ def write_item(day: date, item_id: int) -> ViewResponse:
         meeting=meeting,
         item=item,
         lead=organisation_queries.get_charter(session).proposal_words,
-        annexes=[p for p in item_queries.annexes(session, meeting.id) if p.item_id == item.id],
-        entries=item_queries.item_events(session, item),
+        annexes=[p for p in item_queries.list_annexes(session, meeting.id) if p.item_id == item.id],
+        entries=item_queries.list_item_events(session, item),
     )
 
 
@@ -406,11 +436,11 @@ def write_item(day: date, item_id: int) -> ViewResponse:
 @requires(WRITE_ITEM)
 def written_annexes(day: date, item_id: int) -> ViewResponse:
     """Let a co-author upload annexes to the item."""
-    meeting, item = _item_to_write(day, item_id)
+    meeting, item = _get_writable_item_or_404(day, item_id)
     form = forms.AnnexForm()
-    if _takes_files(form, meeting, item_id):
-        words = "Bilagorna är tillagda."
-        return web.flash_and_redirect(words, "meetings.write_item", day=day, item_id=item_id)
+    if _save_uploaded_annexes(form, meeting, item_id):
+        message = "Bilagorna är tillagda."
+        return web.flash_and_redirect(message, "meetings.write_item", day=day, item_id=item_id)
     return form.render("meetings/agenda/written_annexes.html", meeting=meeting, item=item)
 
 
@@ -418,36 +448,36 @@ def written_annexes(day: date, item_id: int) -> ViewResponse:
 @requires(WRITE_ITEM)
 def written_annex(day: date, item_id: int, number: int) -> ViewResponse:
     """Let a co-author download one of the item's annexes."""
-    meeting, item = _item_to_write(day, item_id)
-    found = _numbered(meeting, number)
-    if found.item_id != item.id:
+    meeting, item = _get_writable_item_or_404(day, item_id)
+    annex_row = _get_annex_or_404(meeting, number)
+    if annex_row.item_id != item.id:
         raise NotFound
-    return web.download_stored(found)
+    return web.download_stored(annex_row)
 
 
 @routes.pages.route(f"{_AGENDA}/kopiera", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def copy_item(day: date) -> ViewResponse:
     """Choose another meeting, and one of its items to copy to this agenda."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     session = db.session()
-    others = item_queries.meetings_to_copy_from(session, meeting)
-    wanted = request.args.get("fran", "")
-    source = next((one for one in others if one.day.slug == wanted), None)
-    source = source or next((one for one in others if one.held_on < day), None)
-    source = source or next(iter(others), None)
+    other_meetings = item_queries.list_meetings_to_copy_from(session, meeting)
+    source_slug = request.args.get("fran", "")
+    source = next((other for other in other_meetings if other.day.slug == source_slug), None)
+    source = source or next((other for other in other_meetings if other.held_on < day), None)
+    source = source or next(iter(other_meetings), None)
     form = forms.CopyForm()
-    rows = item_queries.agenda(session, source.id) if source else ()
+    rows = item_queries.load_agenda(session, source.id) if source else ()
     form.item_id.choices = {str(row.id): f"{row.label}. {row.heading}" for row in rows}
     if form.validate_on_submit() and (
-        made := form.run_for_result(
+        new_item := form.run_for_result(
             waiting.copy_item, actor=require_actor(), meeting=meeting, **form.service_kwargs
         )
     ):
-        flash(f"Ärendet ”{made.heading}” är kopierat. Läs igenom det.", "success")
-        return sheet.redirect_to_item(day, made.id)
+        flash(f"Ärendet ”{new_item.heading}” är kopierat. Läs igenom det.", "success")
+        return sheet.redirect_to_item(day, new_item.id)
     return form.render(
-        "meetings/agenda/copy_item.html", meeting=meeting, others=others, source=source
+        "meetings/agenda/copy_item.html", meeting=meeting, others=other_meetings, source=source
     )
 
 
@@ -455,13 +485,17 @@ def copy_item(day: date) -> ViewResponse:
 @requires(PLAN_MEETINGS)
 def copy_agenda(day: date) -> ViewResponse:
     """Copy items from the previous meeting's agenda; all are preselected."""
-    meeting, session = routes.meeting_for(day, PLAN_MEETINGS), db.session()
-    others = item_queries.meetings_to_copy_from(session, meeting)
-    held = (one for one in others if one.state is not domain.MeetingState.CANCELLED)
-    source = next((one for one in held if one.hours.begins < meeting.hours.begins), None)
+    meeting, session = routes.get_authorized_meeting(day, PLAN_MEETINGS), db.session()
+    other_meetings = item_queries.list_meetings_to_copy_from(session, meeting)
+    not_cancelled = (
+        other for other in other_meetings if other.state is not domain.MeetingState.CANCELLED
+    )
+    source = next(
+        (other for other in not_cancelled if other.hours.begins < meeting.hours.begins), None
+    )
     if source is None:
-        return _from_earlier_minutes(meeting)
-    rows = waiting.missing(session, meeting, source)
+        return _copy_from_imported_minutes(meeting)
+    rows = waiting.list_items_to_copy(session, meeting, source)
     form = forms.CopyAgendaForm(data={"items": [row.id for row in rows]})
     form.items.choices = {str(row.id): row.heading for row in rows}
     if form.run_on_submit(waiting.copy_agenda, meeting=meeting, source=source):
@@ -469,13 +503,16 @@ def copy_agenda(day: date) -> ViewResponse:
     return form.render("meetings/agenda/copy_agenda.html", meeting=meeting, held_on=source.held_on)
 
 
-def _from_earlier_minutes(meeting: Meeting) -> ViewResponse:
+def _copy_from_imported_minutes(meeting: Meeting) -> ViewResponse:
     """Let the user copy headings from the latest imported minutes to the agenda."""
-    held_on, headings = waiting.missing_from_earlier(db.session(), meeting)
+    held_on, headings = waiting.list_imported_headings_to_copy(db.session(), meeting)
     form = forms.CopyAgendaForm(data={"items": list(headings)})
     form.items.choices = {str(number): heading for number, heading in headings.items()}
     if form.validate_on_submit() and form.run_service(
-        waiting.copy_earlier, actor=require_actor(), meeting=meeting, numbers=form.items.data or ()
+        waiting.copy_imported_headings,
+        actor=require_actor(),
+        meeting=meeting,
+        numbers=form.items.data or (),
     ):
         return web.flash_and_redirect(_COPIED, "meetings.agenda", day=meeting.day)
     return form.render(
@@ -483,7 +520,7 @@ def _from_earlier_minutes(meeting: Meeting) -> ViewResponse:
     )
 
 
-def author_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+def list_author_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Return a task for each item that the user has been asked to write."""
     return [
         Task(
@@ -495,5 +532,5 @@ def author_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
             ),
             mine=True,
         )
-        for item in item_queries.items_written_by(session, actor.person_id, today)
+        for item in item_queries.list_items_written_by(session, actor.person_id, today)
     ]

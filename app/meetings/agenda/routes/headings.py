@@ -12,7 +12,7 @@ from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.agenda import forms
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.routes import meeting_for, pages, sheet
+from app.meetings.agenda.routes import get_authorized_meeting, pages, sheet
 from app.meetings.agenda.services import agenda, headings
 
 _MAX_NAMED = 3  # headings in one message
@@ -22,7 +22,7 @@ _MAX_NAMED = 3  # headings in one message
 @requires(PLAN_MEETINGS)
 def add_headings(day: date) -> web.ViewResponse:
     """Add an item for each line. After several, the page offers to undo them."""
-    meeting, form = meeting_for(day, PLAN_MEETINGS), forms.NewHeadingsForm()
+    meeting, form = get_authorized_meeting(day, PLAN_MEETINGS), forms.NewHeadingsForm()
     under = sheet.is_under_other_questions()
     if not form.validate_on_submit():
         return sheet.render_sheet(meeting, new_form=form)
@@ -54,15 +54,15 @@ def add_headings(day: date) -> web.ViewResponse:
 @requires(PLAN_MEETINGS)
 def undo_paste(day: date) -> web.ViewResponse:
     """Remove the items of one paste; like any removed item, they can be restored."""
-    meeting, form = meeting_for(day, PLAN_MEETINGS), Form()
+    meeting, form = get_authorized_meeting(day, PLAN_MEETINGS), Form()
     item_ids = request.form.getlist("item_id", type=int)
-    kept = form.run_for_result(
-        headings.remove_items, actor=require_actor(), meeting=meeting, item_ids=item_ids
+    kept_headings = form.run_for_result(
+        headings.remove_empty_items, actor=require_actor(), meeting=meeting, item_ids=item_ids
     )
-    if kept:
-        names = join_words(f"”{heading}”" for heading in kept)
+    if kept_headings:
+        names = join_words(f"”{heading}”" for heading in kept_headings)
         flash(f"{names} står kvar, eftersom någon har skrivit där. Resten är borttaget.", "warning")
-    elif kept is not None:
+    elif kept_headings is not None:
         flash("De inklistrade ärendena är borttagna.", "success")
     form.flash_errors()
     return web.redirect_to("meetings.agenda", day=day, _anchor="nytt-arende")
@@ -72,8 +72,8 @@ def undo_paste(day: date) -> web.ViewResponse:
 @requires(PLAN_MEETINGS)
 def rename_item(day: date, item_id: int) -> web.ViewResponse:
     """Save only the heading of an item, from its collapsed row."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
-    item = item_queries.item(db.session(), meeting_id=meeting.id, item_id=item_id)
+    meeting = get_authorized_meeting(day, PLAN_MEETINGS)
+    item = item_queries.get_item(db.session(), meeting_id=meeting.id, item_id=item_id)
     form, is_autosave = forms.HeadingForm(obj=item), web.wants_json()
     if form.run_on_submit(
         agenda.edit_item, meeting=meeting, item_id=item_id, autosaved=is_autosave

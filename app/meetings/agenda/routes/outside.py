@@ -12,7 +12,7 @@ from app.meetings.agenda.domain.outside import OutsideSending
 from app.meetings.agenda.forms import OutsideSummonsForm
 from app.meetings.agenda.policies import PLAN_MEETINGS
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.routes import meeting_for, pages
+from app.meetings.agenda.routes import get_authorized_meeting, pages
 from app.meetings.agenda.services.outside import record_outside_summons
 
 
@@ -20,12 +20,12 @@ from app.meetings.agenda.services.outside import record_outside_summons
 @requires(PLAN_MEETINGS)
 def summons_outside(day: date) -> ViewResponse:
     """Record when and how the office sent the summons itself."""
-    meeting, today = meeting_for(day, PLAN_MEETINGS), clock.today()
+    meeting, today = get_authorized_meeting(day, PLAN_MEETINGS), clock.today()
     if meeting.state not in domain.AGENDA_OPEN:
         return redirect_to("meetings.workspace", day=day)
     if journey.awaits_record(meeting.state, meeting.hours.last_day, today):
         return redirect_to("minutes.record_held", day=day)
-    newest = sending.last_summons(db.session(), meeting.id)
+    newest = sending.find_last_summons(db.session(), meeting.id)
     form = OutsideSummonsForm(data={"after_version": newest.version if newest else 0})
     if form.validate_on_submit() and form.run_service(
         record_outside_summons,

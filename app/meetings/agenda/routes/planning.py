@@ -26,12 +26,16 @@ from app.meetings.agenda.models import Meeting, WaitingMatter
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS, WISH_MATTER
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.meetings import latest_meeting, year_and_next, years
-from app.meetings.agenda.routes.parts import listed, listed_meetings
+from app.meetings.agenda.queries.meetings import (
+    find_latest_meeting,
+    list_meeting_years,
+    list_year_with_next_meeting,
+)
+from app.meetings.agenda.routes.parts import group_meetings, to_list_entry
 from app.meetings.agenda.services import planning, restoring, summoning, waiting
 from app.meetings.legacy_minutes import routes as legacy_routes
 
-_ONE = "/<day:day>"
+_MEETING_PATH = "/<day:day>"
 
 
 @routes.pages.get("")
@@ -43,20 +47,20 @@ def index() -> ViewResponse:
     year = request.args.get("ar", today.year, type=int)
     year = min(max(year, 1), 9998)  # the years that have a plan
     # users see the meetings of their own bodies
-    may = partial(require_actor().may, READ_MEETINGS)
-    rows, upcoming = year_and_next(session, year, today)
-    upcoming = upcoming if upcoming and year == today.year and may(upcoming) else None
-    others = [row for row in rows if row != upcoming and may(row)]
-    earlier = legacy_routes.list_meeting_links(session, require_actor())
-    other_years = {today.year, *dict(earlier)} if earlier else ()
+    may_read = partial(require_actor().may, READ_MEETINGS)
+    rows, upcoming = list_year_with_next_meeting(session, year, today)
+    upcoming = upcoming if upcoming and year == today.year and may_read(upcoming) else None
+    other_rows = [row for row in rows if row != upcoming and may_read(row)]
+    imported_links = legacy_routes.list_meeting_links(session, require_actor())
+    other_years = {today.year, *dict(imported_links)} if imported_links else ()
     return render_template(
         "meetings/agenda/index.html",
         year=year,
-        years=tuple(sorted({*years(session), *other_years}, reverse=True)),
-        earlier=tuple(link for held_in, link in earlier if held_in == year),
-        upcoming=listed(upcoming) if upcoming else None,
+        years=tuple(sorted({*list_meeting_years(session), *other_years}, reverse=True)),
+        earlier=tuple(link for link_year, link in imported_links if link_year == year),
+        upcoming=to_list_entry(upcoming) if upcoming else None,
         is_today=upcoming is not None and upcoming.held_on <= today,
-        groups=listed_meetings(others, today),
+        groups=group_meetings(other_rows, today),
         may_plan=require_actor().may(PLAN_MEETINGS),
     )
 
@@ -66,61 +70,65 @@ def index() -> ViewResponse:
 def new() -> ViewResponse:
     """Plan a meeting of the board, or of another body that meets."""
     session = db.session()
-    found = organisation_queries.list_bodies(session, clock.today())
-    bodies = [body for body in found if body.kind in MEETS]  # the board first
+    all_bodies = organisation_queries.list_bodies(session, clock.today())
+    bodies = [body for body in all_bodies if body.kind in MEETS]  # the board first
     form = MeetingForm.for_meeting(None, accounts_queries.list_people(session), bodies)
     board = organisation_queries.get_board(session)
     if not form.is_submitted():
-        form.suggest(require_actor().person_id, latest_meeting(session, body_id=board.id))
+        form.prefill(require_actor().person_id, find_latest_meeting(session, body_id=board.id))
     values = {"body_id": board.id} | form.service_kwargs
     del values["version"]
     if form.validate_on_submit() and (
-        made := form.run_for_result(services.create_meeting, actor=require_actor(), **values)
+        meeting := form.run_for_result(services.create_meeting, actor=require_actor(), **values)
     ):
-        if made.hours.ends <= clock.now():
-            return redirect_to("minutes.record_held", day=made.day)
-        words = "Sammanträdet är planerat. De fasta ärendena finns på dagordningen."
-        return flash_and_redirect(words, "meetings.agenda", day=made.day, _anchor="nytt-arende")
+        if meeting.hours.ends <= clock.now():
+            return redirect_to("minutes.record_held", day=meeting.day)
+        message = "Sammanträdet är planerat. De fasta ärendena finns på dagordningen."
+        return flash_and_redirect(
+            message, "meetings.agenda", day=meeting.day, _anchor="nytt-arende"
+        )
     heading = "Registrera hållet sammanträde" if "hallet" in request.args else "Planera sammanträde"
-    return _form_page(form, heading, url_for("meetings.index"))
+    return _render_meeting_form(form, heading, url_for("meetings.index"))
 
 
-def _form_page(form: Form, heading: str, back: str, meeting: Meeting | None = None) -> ViewResponse:
+def _render_meeting_form(
+    form: Form, heading: str, back_url: str, meeting: Meeting | None = None
+) -> ViewResponse:
     return form.render(
         "meetings/agenda/form.html",
         page_heading=heading,
         held="hallet" in request.args,
-        back=back,
+        back=back_url,
         meeting=meeting,
         entries=audit_log.list_entries(db.session(), meeting, limit=20) if meeting else (),
     )
 
 
-@routes.pages.route(f"{_ONE}/andra", methods=GET_POST)
+@routes.pages.route(f"{_MEETING_PATH}/andra", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def edit(day: date) -> ViewResponse:
     """Change when and where the meeting is held."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     form = MeetingForm.for_meeting(meeting, accounts_queries.list_people(db.session()))
     if form.run_on_submit(planning.edit_meeting, meeting=meeting):
         flash("Ändringen är sparad.", "success")
         if meeting.state is MeetingState.SUMMONED:
             flash("De kallade får veta det när du skickar en reviderad kallelse.", "warning")
         return redirect_to("meetings.workspace", day=meeting.day)
-    back = url_for("meetings.workspace", day=day)
-    return _form_page(form, "Ändra tid och plats", back, meeting)
+    back_url = url_for("meetings.workspace", day=day)
+    return _render_meeting_form(form, "Ändra tid och plats", back_url, meeting)
 
 
-@routes.pages.route(f"{_ONE}/stall-in", methods=GET_POST)
+@routes.pages.route(f"{_MEETING_PATH}/stall-in", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def cancel(day: date) -> ViewResponse:
     """Ask why, then cancel the meeting."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     form = CancelForm()
     link = settings.absolute_url(url_for("meetings.workspace", day=day))
     if form.run_on_submit(summoning.cancel_meeting, meeting=meeting, link=link):
         return flash_and_redirect("Sammanträdet är inställt.", "meetings.workspace", day=day)
-    newest = sending.last_summons(db.session(), meeting.id)
+    newest = sending.find_last_summons(db.session(), meeting.id)
     from_klubba = sending.has_sent_from_klubba(db.session(), meeting.id)
     return form.render(
         "meetings/agenda/cancel.html",
@@ -130,27 +138,32 @@ def cancel(day: date) -> ViewResponse:
     )
 
 
-@routes.pages.post(f"{_ONE}/hall-anda")
+@routes.pages.post(f"{_MEETING_PATH}/hall-anda")
 @requires(PLAN_MEETINGS)
 def reinstate(day: date) -> ViewResponse:
     """Reinstate a cancelled meeting."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     with db.transaction() as session:
-        gone = planning.reinstate_meeting(session, actor=require_actor(), meeting=meeting)
-    words = "Sammanträdet hålls."
-    if gone:
-        words += f" Följande har redan tagits upp och har därför tagits bort: {', '.join(gone)}."
-    return flash_and_redirect(words, "meetings.workspace", day=day)
+        removed_headings = planning.reinstate_meeting(
+            session, actor=require_actor(), meeting=meeting
+        )
+    message = "Sammanträdet hålls."
+    if removed_headings:
+        message += (
+            " Följande har redan tagits upp och har därför tagits bort: "
+            f"{', '.join(removed_headings)}."
+        )
+    return flash_and_redirect(message, "meetings.workspace", day=day)
 
 
-@routes.pages.route(f"{_ONE}/kallade", methods=GET_POST)
+@routes.pages.route(f"{_MEETING_PATH}/kallade", methods=GET_POST)
 @requires(PLAN_MEETINGS)
 def invitees(day: date) -> ViewResponse:
     """Choose who outside the body gets the summons, and in which column."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     session = db.session()
-    chosen = {row.person_id: row.part for row in sending.invitees(session, meeting)}
-    convened = sending.convened(session, meeting)
+    chosen = {row.person_id: row.part for row in sending.list_invitees(session, meeting)}
+    convened = sending.load_convened(session, meeting)
     seated = {p.person_id for p in (*convened.regulars, *convened.substitutes)}
     people = [p for p in accounts_queries.list_people(session) if p.id not in seated]
     form = InviteesForm.of(people, chosen)
@@ -168,32 +181,35 @@ def invitees(day: date) -> ViewResponse:
 _WAITING = "/<day:day>/dagordning/vantar"
 
 
-def waiting_part(session: Session, meeting: Meeting) -> list[dict[str, Any]]:
+def list_waiting_rows(session: Session, meeting: Meeting) -> list[dict[str, Any]]:
     """Build the agenda page's rows for waiting matters, then for cases ready for the board."""
-    rows = queries.waiting(session, body_id=meeting.body_id, day=meeting.day)
-    return [*(_row(matter, meeting.day) for matter in rows), *_cases(session, meeting)]
+    rows = queries.list_waiting_matters(session, body_id=meeting.body_id, day=meeting.day)
+    return [
+        *(_build_waiting_row(matter, meeting.day) for matter in rows),
+        *_list_ready_case_rows(session, meeting),
+    ]
 
 
-def _row(matter: WaitingMatter, day: date) -> dict[str, Any]:
+def _build_waiting_row(matter: WaitingMatter, day: date) -> dict[str, Any]:
     until = matter.not_before
-    why = "Ska redovisas" if matter.reason is WaitingReason.COMMISSION else "Bordlagt till"
-    put_off = f"{why} den {ui.long_date(until)}" if until else ""
-    number = f"dnr {matter.case.number}" if matter.case else ""
+    prefix = "Ska redovisas" if matter.reason is WaitingReason.COMMISSION else "Bordlagt till"
+    postponement = f"{prefix} den {ui.long_date(until)}" if until else ""
+    case_label = f"dnr {matter.case.number}" if matter.case else ""
     reason = agenda.WAITING_WORDS[matter.reason]
-    if put_off.startswith(reason) or matter.told.startswith(reason):
+    if postponement.startswith(reason) or matter.told.startswith(reason):
         reason = ""
     return {
         "act": f"take:{matter.id}",
         "id": matter.id,
         "heading": matter.heading,
-        "notes": [note for note in (reason, put_off, matter.told, number) if note],
+        "notes": [note for note in (reason, postponement, matter.told, case_label) if note],
         "due": until is not None and until <= day,
         "later": until is not None and until > day,
         "may_drop": matter.reason is not WaitingReason.NOTIFICATION,
     }
 
 
-def _cases(session: Session, meeting: Meeting) -> list[dict[str, Any]]:
+def _list_ready_case_rows(session: Session, meeting: Meeting) -> list[dict[str, Any]]:
     """Build rows for the cases that other packages report as ready for the board."""
     if meeting.body.kind is not BodyKind.BOARD:
         return []
@@ -204,8 +220,8 @@ def _cases(session: Session, meeting: Meeting) -> list[dict[str, Any]]:
             "notes": ["Klart för styrelsen"],
             "lacks": matter.lacks,
         }
-        for answer in register.matters_waiting(session)
-        for matter in answer
+        for matters in register.matters_waiting(session)
+        for matter in matters
     ]
 
 
@@ -213,13 +229,15 @@ def _cases(session: Session, meeting: Meeting) -> list[dict[str, Any]]:
 @requires(PLAN_MEETINGS)
 def take_up(day: date) -> ViewResponse:
     """Put a waiting matter ("take:5") or a case that is ready ("case:7") on the agenda."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
-    act, _, number = request.form.get("do", "").partition(":")
-    if act not in {"take", "case"} or not number.isdigit():
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
+    action, _, number = request.form.get("do", "").partition(":")
+    if action not in {"take", "case"} or not number.isdigit():
         raise NotFound
     with db.transaction() as session:
-        if act == "take":
-            waiting.take_up(session, actor=require_actor(), meeting=meeting, waiting_id=int(number))
+        if action == "take":
+            waiting.take_up_matter(
+                session, actor=require_actor(), meeting=meeting, waiting_id=int(number)
+            )
         elif not any(register.matter_called(session, require_actor(), int(number), meeting.id)):
             raise NotFound
     return flash_and_redirect("Ärendet står nu på dagordningen.", "meetings.agenda", day=day)
@@ -229,39 +247,39 @@ def take_up(day: date) -> ViewResponse:
 @requires(PLAN_MEETINGS)
 def drop_matter(day: date, waiting_id: int) -> ViewResponse:
     """Drop a waiting matter, with a reason."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
-    found = item_queries.waiting_matter(db.session(), waiting_id)
-    if found.body_id != meeting.body_id:
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
+    matter = item_queries.lock_waiting_matter(db.session(), waiting_id)
+    if matter.body_id != meeting.body_id:
         raise NotFound
     form = DropForm()
-    if form.run_on_submit(services.drop, waiting_id=waiting_id):
+    if form.run_on_submit(services.drop_matter, waiting_id=waiting_id):
         return flash_and_redirect(
-            f"Ärendet ”{found.heading}” är struket.", "meetings.agenda", day=day
+            f"Ärendet ”{matter.heading}” är struket.", "meetings.agenda", day=day
         )
-    return form.render("meetings/agenda/drop_matter.html", meeting=meeting, matter=found)
+    return form.render("meetings/agenda/drop_matter.html", meeting=meeting, matter=matter)
 
 
 @routes.pages.route("/<day:day>/dagordning/onska", methods=GET_POST)
 @requires(WISH_MATTER)
 def wish(day: date) -> ViewResponse:
     """Let a member request an agenda matter; it waits until the office takes it up."""
-    meeting = routes.meeting_for(day, WISH_MATTER)
+    meeting = routes.get_authorized_meeting(day, WISH_MATTER)
     if meeting.state not in domain.AGENDA_OPEN:
         raise NotFound
     form, actor = WishForm(), require_actor()
     # the same text submitted twice is one request
-    words = crc32(repr(form.service_kwargs).encode())
+    checksum = crc32(repr(form.service_kwargs).encode())
     if form.run_on_submit(
-        services.wait,
+        services.enqueue_matter,
         body_id=meeting.body_id,
         reason=WaitingReason.WISHED,
         kind=ItemKind.DECISION,
         told=f"Föreslaget av {actor.name}",
-        source=f"wish:{meeting.id}:{actor.person_id}:{words}",
+        source=f"wish:{meeting.id}:{actor.person_id}:{checksum}",
     ):
         flash("Förslaget är sparat. Kansliet avgör när ärendet tas upp.", "success")
-        reads = actor.may(READ_AGENDA, meeting)
-        return redirect_to("meetings.agenda" if reads else "meetings.workspace", day=day)
+        may_read_agenda = actor.may(READ_AGENDA, meeting)
+        return redirect_to("meetings.agenda" if may_read_agenda else "meetings.workspace", day=day)
     return form.render("meetings/agenda/wish.html", meeting=meeting)
 
 
@@ -269,11 +287,11 @@ def wish(day: date) -> ViewResponse:
 @requires(PLAN_MEETINGS)
 def removed(day: date) -> ViewResponse:
     """Show every item and § that has been removed, with its text."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     rows = [
         {
             "id": entry.id,
-            "heading": item_queries.heading_of(entry),
+            "heading": item_queries.get_removed_heading(entry),
             "what": "Paragraf" if entry.action == item_queries.PARAGRAPH_REMOVED else "Ärende",
             "at": entry.at,
             "by": entry.actor_name,
@@ -281,7 +299,7 @@ def removed(day: date) -> ViewResponse:
             "clauses": entry.details.get("clauses", ()),
             "annexes": entry.details.get("annexes", ()),
         }
-        for entry in item_queries.removed(db.session(), meeting.id)
+        for entry in item_queries.list_removal_entries(db.session(), meeting.id)
     ]
     return render_template("meetings/agenda/removed.html", meeting=meeting, rows=rows)
 
@@ -290,14 +308,14 @@ def removed(day: date) -> ViewResponse:
 @requires(PLAN_MEETINGS)
 def put_back(day: date, entry_id: int) -> ViewResponse:
     """Restore a removed agenda item or §."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     try:
         with db.transaction() as session:
-            name = restoring.put_back(
+            heading = restoring.restore_removed(
                 session, actor=require_actor(), meeting=meeting, entry_id=entry_id
             )
     except DomainError as error:
         flash(" ".join(format_reasons(error)), "error")
     else:
-        flash(f"”{name}” är tillbaka.", "success")
+        flash(f"”{heading}” är tillbaka.", "success")
     return redirect_to("meetings.removed", day=day)

@@ -22,66 +22,81 @@ from app.meetings.agenda import queries, routes
 from app.meetings.agenda.domain import ANSWER_WORDS, MeetingState, PanelLack, ReplyAnswer
 from app.meetings.agenda.domain.replying import (
     Forecast,
-    answer_words,
-    forecast,
-    may_answer,
-    worries,
+    accepts_replies,
+    describe_answer,
+    forecast_quorum,
+    is_quorum_at_risk,
 )
 from app.meetings.agenda.forms import ReplyForm
 from app.meetings.agenda.models import Meeting, Reply
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_MEETINGS, chairs_its_body
 from app.meetings.agenda.queries import ReplyRow, sending
 from app.meetings.agenda.queries.meetings import Convened, Convenee, MeetingWhole
-from app.meetings.agenda.queries.replies import called_by_column, is_called, reply_of
+from app.meetings.agenda.queries.replies import (
+    build_summoned_from_convened,
+    get_reply,
+    is_still_summoned,
+)
 from app.meetings.agenda.services import replying
 
 _Answers = Mapping[int, ReplyAnswer | None]  # by person
 _COLUMNS = ("Ledamöter", "Ersättare", "Övriga kallade")  # the fourth is not asked
 
 
-def foreseen(meeting: Meeting, convened: Convened, rows: Sequence[ReplyRow]) -> Forecast:
+def compute_quorum_forecast(
+    meeting: Meeting, convened: Convened, rows: Sequence[ReplyRow]
+) -> Forecast:
     """Forecast the quorum from the current replies (rule F13/K11)."""
-    board = meeting.body.kind is BodyKind.BOARD
-    seats = organisation_queries.get_charter(db.session()).board_seats if board else 0
-    return forecast(called_by_column(convened, rows), seats)
+    is_board = meeting.body.kind is BodyKind.BOARD
+    seats = organisation_queries.get_charter(db.session()).board_seats if is_board else 0
+    return forecast_quorum(build_summoned_from_convened(convened, rows), seats)
 
 
-def listed(convened: Convened, rows: Sequence[ReplyRow]) -> list[tuple[str, list[dict[str, Any]]]]:
+def group_replies_by_column(
+    convened: Convened, rows: Sequence[ReplyRow]
+) -> list[tuple[str, list[dict[str, Any]]]]:
     """Group the reply lines of everyone asked by their column in the summons."""
     by_person = {row.person_id: row for row in rows}
-    serving = {row.serves_for_id: row for row in rows if row.serves_for_id}
-    found = []
+    stand_ins_by_regular = {row.serves_for_id: row for row in rows if row.serves_for_id}
+    groups = []
     for heading, people in zip(_COLUMNS, convened, strict=False):
         lines = [
-            _line(one, row, serving.get(one.person_id), regular=one in convened.regulars)
-            for one in people
-            if (row := by_person.get(one.person_id))
+            _build_reply_line(
+                convenee,
+                row,
+                stand_ins_by_regular.get(convenee.person_id),
+                regular=convenee in convened.regulars,
+            )
+            for convenee in people
+            if (row := by_person.get(convenee.person_id))
         ]
         if lines:
-            found.append((heading, lines))
-    return found
+            groups.append((heading, lines))
+    return groups
 
 
-def _line(
-    one: Convenee, row: ReplyRow, stand_in: ReplyRow | None, *, regular: bool
+def _build_reply_line(
+    convenee: Convenee, row: ReplyRow, stand_in: ReplyRow | None, *, regular: bool
 ) -> dict[str, Any]:
-    mark, word = answer_words(row.answer)
+    mark, word = describe_answer(row.answer)
     unserved = regular and row.answer is ReplyAnswer.ABSENT and stand_in is None
     return {
-        "person_id": one.person_id,
-        "name": one.name,
-        "organisation": one.organisation,
+        "person_id": convenee.person_id,
+        "name": convenee.name,
+        "organisation": convenee.organisation,
         "telephone": row.telephone,
         "word": word,
         "kind": mark,
         "at": row.answered_at,
         "by": row.answered_by if row.answered_by != row.name else "",
         "comment": row.comment,
-        "note": "Ingen ersättare kvar att tillfråga" if unserved else _serving_note(row, stand_in),
+        "note": "Ingen ersättare kvar att tillfråga"
+        if unserved
+        else _describe_substitution(row, stand_in),
     }
 
 
-def _serving_note(row: ReplyRow, stand_in: ReplyRow | None) -> str:
+def _describe_substitution(row: ReplyRow, stand_in: ReplyRow | None) -> str:
     if row.serves_for_id is not None:
         verb = "Tillfrågad om att tjänstgöra" if row.answer is None else "Tjänstgör"
         return f"{verb} för {row.serves_for}"
@@ -91,51 +106,59 @@ def _serving_note(row: ReplyRow, stand_in: ReplyRow | None) -> str:
     return ""
 
 
-def columns_of(called: Convened, said: _Answers) -> list[tuple[str, list[dict[str, str]]]]:
+def build_convened_columns(
+    convened: Convened, answers: _Answers
+) -> list[tuple[str, list[dict[str, str]]]]:
     """List the convened people by column of the summons, each with their answer."""
-    columns = zip(("Ledamöter", "Ersättare", "Övriga", "För kännedom"), called, strict=True)
-    return [(head, [_called(one, said) for one in people]) for head, people in columns if people]
+    columns = zip(("Ledamöter", "Ersättare", "Övriga", "För kännedom"), convened, strict=True)
+    return [
+        (heading, [_build_convenee_row(convenee, answers) for convenee in people])
+        for heading, people in columns
+        if people
+    ]
 
 
-def _called(called: Convenee, said: _Answers) -> dict[str, str]:
-    note = ", ".join(filter(None, (called.role, called.organisation)))
-    person = {"name": called.name, "note": note}
-    if called.person_id in said:
-        person["kind"], person["state"] = answer_words(said[called.person_id])
+def _build_convenee_row(convenee: Convenee, answers: _Answers) -> dict[str, str]:
+    note = ", ".join(filter(None, (convenee.role, convenee.organisation)))
+    person = {"name": convenee.name, "note": note}
+    if convenee.person_id in answers:
+        person["kind"], person["state"] = describe_answer(answers[convenee.person_id])
     return person
 
 
-def replies_part(whole: MeetingWhole, actor: Actor, *, office: bool) -> dict[str, Any] | None:
+def build_replies_panel(
+    whole: MeetingWhole, actor: Actor, *, office: bool
+) -> dict[str, Any] | None:
     """Build the replies panel of the meeting's page; None unless summoned and upcoming."""
     meeting = whole.meeting
     if meeting.state is not MeetingState.SUMMONED or meeting.held_on < clock.today():
         return None
-    rows = queries.replies(db.session(), meeting.id)
-    own = next((row for row in rows if row.person_id == actor.person_id), None)
-    follows = office or chairs_its_body(actor, meeting)
-    if not rows or not (follows or own):
+    rows = queries.list_replies(db.session(), meeting.id)
+    own_reply = next((row for row in rows if row.person_id == actor.person_id), None)
+    sees_all_replies = office or chairs_its_body(actor, meeting)
+    if not rows or not (sees_all_replies or own_reply):
         return None
-    found = foreseen(meeting, whole.convened, rows) if follows else None
-    mark, word = answer_words(own.answer if own else None)
+    quorum = compute_quorum_forecast(meeting, whole.convened, rows) if sees_all_replies else None
+    mark, word = describe_answer(own_reply.answer if own_reply else None)
     return {
-        "own": own,
+        "own": own_reply,
         "word": word,
         "kind": mark,
-        "moved": own is not None and own.asked_for != meeting.held_on,
-        "forecast": found,
+        "moved": own_reply is not None and own_reply.asked_for != meeting.held_on,
+        "forecast": quorum,
         "silent": sum(row.answer is None for row in rows),
         "asked": len(rows),
-        "lacks": _lacks(meeting, found) if office else [],
-        "by_person": {row.person_id: row.answer for row in rows} if follows else {},
+        "lacks": _list_quorum_warnings(meeting, quorum) if office else [],
+        "by_person": {row.person_id: row.answer for row in rows} if sees_all_replies else {},
     }
 
 
-def _lacks(meeting: Meeting, found: Forecast | None) -> list[PanelLack]:
+def _list_quorum_warnings(meeting: Meeting, quorum: Forecast | None) -> list[PanelLack]:
     """Return a warning for the office if the quorum is at risk (rule F13/K11)."""
-    if found is None or not worries(found, meeting.held_on, clock.today()):
+    if quorum is None or not is_quorum_at_risk(quorum, meeting.held_on, clock.today()):
         return []
     href = url_for("meetings.replies", day=meeting.day)
-    return [PanelLack(f"{meeting.body.name} är {found.text}", href, "warning")]
+    return [PanelLack(f"{meeting.body.name} är {quorum.text}", href, "warning")]
 
 
 _GONE, _REFUSED, _TOO_MANY = 410, 422, 429
@@ -147,26 +170,26 @@ _THANKS = {
 }
 
 
-def way_to_answer(meeting: Meeting, person_id: int) -> list[PanelLink]:
+def list_reply_links(meeting: Meeting, person_id: int) -> list[PanelLink]:
     """Return the person's own reply link as a list; empty when they cannot reply."""
-    rows = queries.replies(db.session(), meeting.id)
-    own = next((row for row in rows if row.person_id == person_id), None)
-    if own is None or own.asked_for != meeting.held_on:
+    rows = queries.list_replies(db.session(), meeting.id)
+    own_reply = next((row for row in rows if row.person_id == person_id), None)
+    if own_reply is None or own_reply.asked_for != meeting.held_on:
         return []
-    if not may_answer(meeting.state, meeting.held_on, clock.today()):
+    if not accepts_replies(meeting.state, meeting.held_on, clock.today()):
         return []
     email = accounts.get_person_entity(db.session(), person_id).email
     href = url_for("meetings.reply", token=replying.seal_token(meeting, person_id, email))
-    if own.answer is None:
+    if own_reply.answer is None:
         return [PanelLink("Svara om du kommer", href)]
-    return [PanelLink("Ändra ditt svar", href, f"Ditt svar: {ANSWER_WORDS[own.answer]}.")]
+    return [PanelLink("Ändra ditt svar", href, f"Ditt svar: {ANSWER_WORDS[own_reply.answer]}.")]
 
 
 @routes.pages.get(_TOKEN)
 @requires(PUBLIC)
 def reply(token: str) -> ViewResponse:
     """Show the reply form of a personal link. GET never answers: mail scanners open links."""
-    return _by_link(token, ReplyForm())
+    return _render_reply_page(token, ReplyForm())
 
 
 @routes.pages.post(_TOKEN)
@@ -174,67 +197,73 @@ def reply(token: str) -> ViewResponse:
 def reply_post(token: str) -> ViewResponse:
     """Save the reply submitted through a personal link, and show it."""
     form = ReplyForm()
-    if not (form.validate_on_submit() and form.run_service(_answer_by_link, form, token)):
-        return _by_link(token, form)
+    if not (form.validate_on_submit() and form.run_service(_save_reply_by_token, form, token)):
+        return _render_reply_page(token, form)
     return flash_and_redirect(_THANKS[form.answer.data], "meetings.reply", token=token)
 
 
-def _answer_by_link(session: Session, form: ReplyForm, token: str) -> None:
-    found = _behind(session, token)
-    _answer(session, form, queries.meeting(session, found.meeting_id), found.person_id, None)
+def _save_reply_by_token(session: Session, form: ReplyForm, token: str) -> None:
+    reply_row = _get_reply_by_token(session, token)
+    _save_reply(
+        session, form, queries.get_meeting(session, reply_row.meeting_id), reply_row.person_id, None
+    )
 
 
-def _answer(
+def _save_reply(
     session: Session, form: ReplyForm, meeting: Meeting, person_id: int, actor: Actor | None
 ) -> None:
-    who: dict[str, Any] = {"actor": actor, "meeting": meeting, "person_id": person_id}
-    replying.give_answer(session, **who, **form.service_kwargs, link_of=replying.reply_link)
+    common_kwargs: dict[str, Any] = {"actor": actor, "meeting": meeting, "person_id": person_id}
+    replying.give_answer(
+        session, **common_kwargs, **form.service_kwargs, link_of=replying.build_reply_url
+    )
 
 
-def _behind(session: Session, token: str) -> Reply:
-    return replying.reply_behind(session, token=token, address=client_network())
+def _get_reply_by_token(session: Session, token: str) -> Reply:
+    return replying.get_reply_by_token(session, token=token, address=client_network())
 
 
-def _by_link(token: str, form: ReplyForm) -> ViewResponse:
+def _render_reply_page(token: str, form: ReplyForm) -> ViewResponse:
     session = db.session()
     try:
-        found = _behind(session, token)
+        reply_row = _get_reply_by_token(session, token)
     except DomainError as error:
-        return _no_link(error)
-    meeting = queries.meeting(session, found.meeting_id)
-    page = render_template("meetings/agenda/reply.html", form=form, **_facts(meeting, found))
-    return _unlisted(page, _REFUSED if form.summary_errors else 200)
+        return _render_invalid_link(error)
+    meeting = queries.get_meeting(session, reply_row.meeting_id)
+    page = render_template(
+        "meetings/agenda/reply.html", form=form, **_build_reply_context(meeting, reply_row)
+    )
+    return _make_noindex_response(page, _REFUSED if form.summary_errors else 200)
 
 
-def _no_link(error: DomainError) -> ViewResponse:
+def _render_invalid_link(error: DomainError) -> ViewResponse:
     """Render the invalid-link page, and count the failed guess for the client's network."""
     too_many = error.code == "reply.too_many"
     if not too_many:
-        with db.new_transaction() as own:
-            replying.count_unknown(own, client_network())
+        with db.new_transaction() as session:
+            replying.count_unknown_token(session, client_network())
     page = render_template("meetings/agenda/reply_lapsed.html", reason=format_error(error))
-    return _unlisted(page, _TOO_MANY if too_many else _GONE)
+    return _make_noindex_response(page, _TOO_MANY if too_many else _GONE)
 
 
-def _unlisted(page: str, code: int) -> ViewResponse:
+def _make_noindex_response(page: str, code: int) -> ViewResponse:
     """Make a response that search engines do not index.
 
     Keeping the URL from leaking to others is handled for all pages.
     """
-    answer = make_response(page, code)
-    answer.headers["X-Robots-Tag"] = "noindex, nofollow"
-    return answer
+    response = make_response(page, code)
+    response.headers["X-Robots-Tag"] = "noindex, nofollow"
+    return response
 
 
-def _facts(meeting: Meeting, row: Reply) -> dict[str, Any]:
-    called = is_called(db.session(), row)
+def _build_reply_context(meeting: Meeting, reply_row: Reply) -> dict[str, Any]:
+    still_summoned = is_still_summoned(db.session(), reply_row)
     return {
         "meeting": meeting,
-        "reply": row,
-        "called": called,
-        "open": called and may_answer(meeting.state, meeting.held_on, clock.today()),
-        "moved": row.asked_for != meeting.held_on,
-        "word": ANSWER_WORDS[row.answer] if row.answer else "",
+        "reply": reply_row,
+        "called": still_summoned,
+        "open": still_summoned and accepts_replies(meeting.state, meeting.held_on, clock.today()),
+        "moved": reply_row.asked_for != meeting.held_on,
+        "word": ANSWER_WORDS[reply_row.answer] if reply_row.answer else "",
     }
 
 
@@ -242,13 +271,15 @@ def _facts(meeting: Meeting, row: Reply) -> dict[str, Any]:
 @requires(READ_MEETINGS)
 def reply_own(day: date) -> ViewResponse:
     """Save the logged-in user's reply to the summons."""
-    meeting = routes.meeting_for(day, READ_MEETINGS)
+    meeting = routes.get_authorized_meeting(day, READ_MEETINGS)
     form = ReplyForm()
     if not form.validate_on_submit():
-        own = reply_of(db.session(), meeting_id=meeting.id, person_id=require_actor().person_id)
-        return form.render("meetings/agenda/reply.html", **_facts(meeting, own))
+        own_reply = get_reply(
+            db.session(), meeting_id=meeting.id, person_id=require_actor().person_id
+        )
+        return form.render("meetings/agenda/reply.html", **_build_reply_context(meeting, own_reply))
     with db.transaction() as session:
-        _answer(session, form, meeting, require_actor().person_id, require_actor())
+        _save_reply(session, form, meeting, require_actor().person_id, require_actor())
     return flash_and_redirect(_THANKS[form.answer.data], "meetings.workspace", day=day)
 
 
@@ -256,17 +287,17 @@ def reply_own(day: date) -> ViewResponse:
 @requires(PLAN_MEETINGS)
 def replies(day: date) -> ViewResponse:
     """Show the office all replies, the substitutes asked and the quorum forecast."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
     session = db.session()
-    rows = queries.replies(session, meeting.id)
-    convened = sending.convened(session, meeting)
+    rows = queries.list_replies(session, meeting.id)
+    convened = sending.load_convened(session, meeting)
     return render_template(
         "meetings/agenda/replies.html",
         meeting=meeting,
-        open=may_answer(meeting.state, meeting.held_on, clock.today()),
-        groups=listed(convened, rows),
+        open=accepts_replies(meeting.state, meeting.held_on, clock.today()),
+        groups=group_replies_by_column(convened, rows),
         asked=bool(rows),
-        forecast=foreseen(meeting, convened, rows),
+        forecast=compute_quorum_forecast(meeting, convened, rows),
         over=meeting.state not in {MeetingState.SUMMONED, MeetingState.CANCELLED},
     )
 
@@ -275,16 +306,16 @@ def replies(day: date) -> ViewResponse:
 @requires(PLAN_MEETINGS)
 def reply_for(day: date, person_id: int) -> ViewResponse:
     """Let the office note what somebody has answered by telephone."""
-    meeting = routes.meeting_for(day, PLAN_MEETINGS)
-    row = reply_of(db.session(), meeting_id=meeting.id, person_id=person_id)
-    facts = _facts(meeting, row)
-    if not facts["open"]:
+    meeting = routes.get_authorized_meeting(day, PLAN_MEETINGS)
+    reply_row = get_reply(db.session(), meeting_id=meeting.id, person_id=person_id)
+    context = _build_reply_context(meeting, reply_row)
+    if not context["open"]:
         raise NotFound
-    form = ReplyForm(data={"answer": row.answer, "comment": row.comment})
+    form = ReplyForm(data={"answer": reply_row.answer, "comment": reply_row.comment})
     if form.validate_on_submit() and form.run_service(
-        _answer, form, meeting, person_id, require_actor()
+        _save_reply, form, meeting, person_id, require_actor()
     ):
         return flash_and_redirect(
-            f"Svaret från {row.person.name} är registrerat.", "meetings.replies", day=day
+            f"Svaret från {reply_row.person.name} är registrerat.", "meetings.replies", day=day
         )
-    return form.render("meetings/agenda/reply_for.html", **facts)
+    return form.render("meetings/agenda/reply_for.html", **context)

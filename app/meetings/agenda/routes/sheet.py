@@ -21,11 +21,11 @@ from app.kernel.http.forms import Form
 from app.kernel.text.swedish import pluralize
 from app.meetings.agenda import domain, forms, queries, services
 from app.meetings.agenda.domain import PanelLack, journey
-from app.meetings.agenda.domain.agenda import KIND_WORDS, planned_beyond
+from app.meetings.agenda.domain.agenda import KIND_WORDS, compute_overrun_minutes
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.by_link import readers
+from app.meetings.agenda.queries.by_link import list_link_reader_ids
 from app.meetings.agenda.queries.meetings import MeetingWhole
 from app.meetings.agenda.routes import parts, planning
 from app.meetings.agenda.services.agenda import find_new_position
@@ -44,7 +44,7 @@ def redirect_to_row(day: date, item_id: int | str) -> Response:
 
 
 def build_item_form(item: AgendaItem | None, **kwargs: Any) -> forms.ItemForm:
-    cases = queries.cases_for_items(db.session(), item)
+    cases = queries.map_case_choices(db.session(), item)
     return forms.ItemForm.for_item(item, cases, subordinate=is_under_other_questions(), **kwargs)
 
 
@@ -67,13 +67,13 @@ def render_sheet(
     form about the open item, whose errors are shown in its row.
     """
     session = db.session()
-    whole = sending.meeting_whole(session, meeting)
+    whole = sending.load_meeting_whole(session, meeting)
     items = whole.items
     open_item = next((item for item in items if item.id == open_id), None)
-    stored = None
+    stored_item = None
     if open_item:
-        stored = item_queries.item(session, meeting_id=meeting.id, item_id=open_item.id)
-        item_form = item_form or build_item_form(stored, formdata=None)
+        stored_item = item_queries.get_item(session, meeting_id=meeting.id, item_id=open_item.id)
+        item_form = item_form or build_item_form(stored_item, formdata=None)
     under = is_under_other_questions()
     charter = organisation_queries.get_charter(session)
     added_ids = request.args.getlist("nya", type=int)
@@ -94,18 +94,18 @@ def render_sheet(
         ),
         under=under,
         pasted=[item.id for item in items if item.id in added_ids],
-        times=parts.times_of(items, meeting.starts_at),
+        times=parts.list_item_start_times(items, meeting.starts_at),
         kinds=KIND_WORDS,
-        since=parts.since_sent_of(whole),
+        since=parts.get_changes_since_summons(whole),
         offers=offers,
-        waiting=planning.waiting_part(session, meeting),
+        waiting=planning.list_waiting_rows(session, meeting),
         lead=charter.proposal_words,
         last_day=domain.last_summons_day(meeting.day, charter.summons_days),
         awaits_record=journey.awaits_record(meeting.state, meeting.hours.last_day, clock.today()),
         accept=ACCEPT,
         max_upload=settings().max_upload,
         checks=_list_checks(session, whole),
-        details=_load_details(session, stored) if stored else None,
+        details=_load_item_details(session, stored_item) if stored_item else None,
     )
     has_errors = any(form and form.summary_errors for form in (item_form, new_form, refused))
     return html, HTTPStatus.UNPROCESSABLE_ENTITY if has_errors else HTTPStatus.OK
@@ -113,18 +113,18 @@ def render_sheet(
 
 def render_regions(meeting: Meeting) -> dict[str, str]:
     """Return by id the parts of the page that an autosave may have changed."""
-    checks = _list_checks(db.session(), sending.meeting_whole(db.session(), meeting))
+    checks = _list_checks(db.session(), sending.load_meeting_whole(db.session(), meeting))
     return {"kontroller": render_template("meetings/agenda/_checks.html", checks=checks)}
 
 
-def _load_details(session: Session, item: AgendaItem) -> dict[str, Any]:
-    author_ids = item_queries.author_ids(session, item.id)
-    names = item_queries.possible_authors(session) if author_ids else {}
+def _load_item_details(session: Session, item: AgendaItem) -> dict[str, Any]:
+    author_ids = item_queries.list_author_ids(session, item.id)
+    names = item_queries.map_possible_authors(session) if author_ids else {}
     return {
         "ruled": item.ruling_texts,
         "authors": [name for person_id, name in names.items() if person_id in author_ids],
-        "notified": queries.matters_of_item(session, item.id),
-        "entries": item_queries.item_events(session, item),
+        "notified": queries.list_matters_of_item(session, item.id),
+        "entries": item_queries.list_item_events(session, item),
         "beside": register.load_sidebar(session, item.case_id, require_actor()),
     }
 
@@ -133,29 +133,31 @@ def _list_checks(session: Session, whole: MeetingWhole) -> list[PanelLack]:
     """Return the lines of "Innan du skickar"; the final review has the details."""
     meeting = whole.meeting
     is_unsent = meeting.state in domain.UNSENT
-    days = organisation_queries.get_charter(session).summons_days if is_unsent else None
-    facts = parts.facts_of(whole, days)
+    summons_days = organisation_queries.get_charter(session).summons_days if is_unsent else None
+    facts = parts.build_agenda_facts(whole, summons_days)
     if journey.awaits_record(meeting.state, meeting.hours.last_day, facts.today):
-        return parts.put_right(meeting, journey.lacks(facts))
-    checks = parts.put_right(meeting, journey.summarize_before_sending(facts))
+        return parts.add_fix_links(meeting, journey.check_before_meeting(facts))
+    checks = parts.add_fix_links(meeting, journey.summarize_before_sending(facts))
     minutes = [item.details.planned_minutes for item in whole.items]
-    if beyond := planned_beyond(meeting.hours.minutes, minutes):
-        text = f"Ärendena beräknas ta {beyond} minuter längre än sammanträdet"
+    if overrun := compute_overrun_minutes(meeting.hours.minutes, minutes):
+        text = f"Ärendena beräknas ta {overrun} minuter längre än sammanträdet"
         checks.append(PanelLack(text, url_for("meetings.edit", day=meeting.day), "warning"))
     return [*checks, *_check_recipients(session, whole)]
 
 
 def _check_recipients(session: Session, whole: MeetingWhole) -> Iterator[PanelLack]:
-    called = whole.convened.everybody
-    person_ids = [person.person_id for person in called if person.email]
-    check = check_before_send(session, person_ids, with_own_link=readers(session, whole.meeting))
-    review = url_for("meetings.summons", day=whole.meeting.day, _anchor="skicka")
+    convenees = whole.convened.everybody
+    person_ids = [person.person_id for person in convenees if person.email]
+    check = check_before_send(
+        session, person_ids, with_own_link=list_link_reader_ids(session, whole.meeting)
+    )
+    review_url = url_for("meetings.summons", day=whole.meeting.day, _anchor="skicka")
     if not check.has_mail_server:
-        yield PanelLack("Ingen e-postserver är inställd", review, "warning")
+        yield PanelLack("Ingen e-postserver är inställd", review_url, "warning")
     elif not check.has_public_address:
-        yield PanelLack("Klubba har ingen publik adress", review, "warning")
-    elif not check.locked_out and len(person_ids) == len(called) > 1:
-        yield PanelLack(f"Alla {len(called)} kallade kan öppna handlingarna", "", "done")
+        yield PanelLack("Klubba har ingen publik adress", review_url, "warning")
+    elif not check.locked_out and len(person_ids) == len(convenees) > 1:
+        yield PanelLack(f"Alla {len(convenees)} kallade kan öppna handlingarna", "", "done")
     if check.locked_out:
-        who = pluralize(len(check.locked_out), "En kallad", "kallade")
-        yield PanelLack(f"{who} kan inte öppna handlingarna", review, "warning")
+        subject = pluralize(len(check.locked_out), "En kallad", "kallade")
+        yield PanelLack(f"{subject} kan inte öppna handlingarna", review_url, "warning")

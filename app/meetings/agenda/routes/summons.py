@@ -26,57 +26,57 @@ from app.meetings.agenda.forms import SendForm
 from app.meetings.agenda.models import Meeting, Summons
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.by_link import can_log_in, readers
+from app.meetings.agenda.queries.by_link import list_link_reader_ids, list_person_ids_with_login
 from app.meetings.agenda.queries.meetings import RecipientRow
-from app.meetings.agenda.queries.sent import sent_papers
-from app.meetings.agenda.routes import meeting_for, pages, parts
+from app.meetings.agenda.queries.sent import find_sent_papers
+from app.meetings.agenda.routes import get_authorized_meeting, pages, parts
 from app.meetings.agenda.services import by_link, resending, summoning
-from app.meetings.agenda.services.replying import reply_link
+from app.meetings.agenda.services.replying import build_reply_url
 from app.meetings.packets import routes as packet_routes
 
 _SUMMONS = "/<day:day>/kallelse"
 _VERSION = f"{_SUMMONS}/<int:version>"
 
 
-def opened(sent_id: int) -> None:
+def record_opened(summons_id: int) -> None:
     """Record that the current user has opened this summons."""
-    summoning.remember_opening(
-        db.session(), summons_id=sent_id, person_id=require_actor().person_id
+    summoning.record_opening_separately(
+        db.session(), summons_id=summons_id, person_id=require_actor().person_id
     )
 
 
-Marked = tuple[str, str, str]
+StatusCell = tuple[str, str, str]
 """A mark, a word beside it, and more about it."""
 
 
-def _recipients(meeting: Meeting, sent: Summons) -> list[dict[str, Any]]:
+def _build_recipient_rows(meeting: Meeting, sent_summons_row: Summons) -> list[dict[str, Any]]:
     """Build a table row for each recipient: delivery, opening and reply."""
     session = db.session()
-    answers = {row.person_id: row.answer for row in queries.replies(session, meeting.id)}
+    answers = {row.person_id: row.answer for row in queries.list_replies(session, meeting.id)}
     return [
         {
             "name": row.name,
-            "letter": _letter(row),
+            "letter": _describe_delivery(row),
             "refused": row.message_id if row.letter.state in statuses.UNDELIVERED_STATES else None,
-            "opened": _opened(row),
-            "answer": (*replying.answer_words(answers[row.person_id]), "")
+            "opened": _describe_opening(row),
+            "answer": (*replying.describe_answer(answers[row.person_id]), "")
             if row.person_id in answers
             else None,
         }
-        for row in sending.deliveries(session, sent.id)
+        for row in sending.list_deliveries(session, sent_summons_row.id)
     ]
 
 
-def _letter(row: RecipientRow) -> Marked:
+def _describe_delivery(row: RecipientRow) -> StatusCell:
     """Return the mark, label and details of a recipient's e-mail delivery."""
     if not row.email:
         return "info", "På papper", ""
-    letter = row.letter
+    delivery = row.letter
     when = f", {ui.date_and_time(row.gone_at)}" if row.gone_at else ""
-    return letter.mark, letter.word, f"{row.email}{when}{letter.why and '. '}{letter.why}"
+    return delivery.mark, delivery.word, f"{row.email}{when}{delivery.why and '. '}{delivery.why}"
 
 
-def _opened(row: RecipientRow) -> Marked:
+def _describe_opening(row: RecipientRow) -> StatusCell:
     """Return the mark, label and details of whether a recipient has opened the summons."""
     if row.opened_at:
         return "done", "Öppnad", ui.date_and_time(row.opened_at)
@@ -85,7 +85,7 @@ def _opened(row: RecipientRow) -> Marked:
     return "coming", "Inte öppnad", ""
 
 
-def reminder(meeting: Meeting) -> dict[str, Any]:
+def build_reminder_context(meeting: Meeting) -> dict[str, Any]:
     """Return whether a reminder is wanted, and on which day it is sent."""
     days = organisation_queries.get_charter(db.session()).summons_reminder_days
     return {
@@ -99,19 +99,19 @@ def reminder(meeting: Meeting) -> dict[str, Any]:
 @requires(PLAN_MEETINGS)
 def remind_unopened(day: date) -> ViewResponse:
     """Turn on or off the reminder to recipients who have not opened the summons."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
-    wanted = request.form.get("wanted") == "1"
+    meeting = get_authorized_meeting(day, PLAN_MEETINGS)
+    enabled = request.form.get("wanted") == "1"
     with db.transaction() as session:
-        summoning.set_reminder(session, actor=require_actor(), meeting=meeting, wanted=wanted)
-    words = "Påminnelsen är påslagen." if wanted else "Påminnelsen är avstängd."
-    return flash_and_redirect(words, "meetings.summons", day=day)
+        summoning.set_reminder(session, actor=require_actor(), meeting=meeting, enabled=enabled)
+    message = "Påminnelsen är påslagen." if enabled else "Påminnelsen är avstängd."
+    return flash_and_redirect(message, "meetings.summons", day=day)
 
 
 @pages.post(f"{_SUMMONS}/skicka-igen")
 @requires(PLAN_MEETINGS)
 def resend_summons(day: date) -> ViewResponse:
     """Send the summons to corrected addresses; a second click sends nothing."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = get_authorized_meeting(day, PLAN_MEETINGS)
     link = absolute_url(url_for("meetings.workspace", day=day))
     with db.transaction() as session:
         people = resending.resend_summons(
@@ -126,7 +126,7 @@ def resend_summons(day: date) -> ViewResponse:
 @requires(MANAGE_ASSOCIATION)
 def turn_on_links(day: date) -> ViewResponse:
     """Turn on the setting that gives everybody who is summoned a link to the papers."""
-    meeting_for(day, PLAN_MEETINGS)
+    get_authorized_meeting(day, PLAN_MEETINGS)
     with db.transaction() as session:
         by_link.turn_on_links(session, actor=require_actor())
     message = "Länken i kallelsen öppnar nu handlingarna utan inloggning."
@@ -137,68 +137,84 @@ def turn_on_links(day: date) -> ViewResponse:
 @requires(READ_AGENDA)
 def summons(day: date) -> ViewResponse:
     """Show the summons: as it would be sent, to the office; as it was sent, to everybody else."""
-    meeting = meeting_for(day, READ_AGENDA)
+    meeting = get_authorized_meeting(day, READ_AGENDA)
     if require_actor().may(PLAN_MEETINGS, meeting) and meeting.state in domain.AGENDA_OPEN:
-        return _preview(meeting, SendForm())
-    sent = queries.last_document(db.session(), meeting.id)
-    if sent is None:
+        return _render_preview(meeting, SendForm())
+    last_sent = queries.find_last_summons_with_document(db.session(), meeting.id)
+    if last_sent is None:
         return render_template(
             "meetings/agenda/unsent.html",
             meeting=meeting,
             held=meeting.state not in {*domain.AGENDA_OPEN, domain.MeetingState.CANCELLED},
-            sendings=[*map(parts.sending_shown, sending.summonses(db.session(), meeting.id))],
+            sendings=[
+                *map(parts.build_summons_view, sending.list_summonses(db.session(), meeting.id))
+            ],
         )
-    return _read(meeting, sent)
+    return _render_sent_summons(meeting, last_sent)
 
 
-def _submitted_form(meeting: Meeting) -> SendForm:
+def _build_send_form(meeting: Meeting) -> SendForm:
     session = db.session()
-    context = papers.summons_context(session, meeting, queries.last_document(session, meeting.id))
+    context = papers.build_summons_context(
+        session, meeting, queries.find_last_summons_with_document(session, meeting.id)
+    )
     form = SendForm(version=editing.content_version(context))
-    newest = sending.last_summons(session, meeting.id)
+    newest = sending.find_last_summons(session, meeting.id)
     if newest and newest.version > (form.after_version.data or 0):
         return SendForm(version=form.expected_version)  # a second click, which sends nothing
     return form
 
 
-def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
+def _render_preview(meeting: Meeting, form: SendForm) -> ViewResponse:
     session = db.session()
-    newest = sending.last_summons(session, meeting.id)
-    before = queries.last_document(session, meeting.id)
-    context = papers.summons_context(session, meeting, before)
-    changed = before is None or bool(context["andringar"])
-    days = organisation_queries.get_charter(session).summons_days
-    whole = sending.meeting_whole(session, meeting)
+    newest = sending.find_last_summons(session, meeting.id)
+    previous_summons = queries.find_last_summons_with_document(session, meeting.id)
+    context = papers.build_summons_context(session, meeting, previous_summons)
+    changed = previous_summons is None or bool(context["andringar"])
+    summons_days = organisation_queries.get_charter(session).summons_days
+    whole = sending.load_meeting_whole(session, meeting)
     form.version.data = editing.content_version(context)
     if not form.is_submitted():
         form.after_version.data = newest.version if newest else 0
-    who = summoning.whom_it_concerns(whole.convened.everybody, newest, context)
-    rows = _recipients(meeting, newest) if newest and not newest.outside else []
-    opened = sum(row["opened"][0] == "done" for row in rows)
-    inside = screening.list_unapproved_findings(session, journey.finds_in_summons(context))
-    in_annexes = screening.list_unapproved_findings(
-        session, screening.list_file_findings(session, journey.annex_files(whole.annexes))
+    audience = summoning.compute_audience(whole.convened.everybody, newest, context)
+    rows = _build_recipient_rows(meeting, newest) if newest and not newest.outside else []
+    opened_count = sum(row["opened"][0] == "done" for row in rows)
+    summons_findings = screening.list_unapproved_findings(session, journey.scan_summons(context))
+    annex_findings = screening.list_unapproved_findings(
+        session,
+        screening.list_file_findings(session, journey.map_annex_names_by_sha256(whole.annexes)),
     )
-    able, linked = can_log_in(session), readers(session, meeting)
-    no_login = [one for one in who.told if one.email and one.person_id not in able]
-    what = "den reviderade kallelsen" if before else "kallelsen"
-    no_packet = by_link.obstacle(session, meeting, context)
+    ids_with_login, link_reader_ids = (
+        list_person_ids_with_login(session),
+        list_link_reader_ids(session, meeting),
+    )
+    no_login = [
+        convenee
+        for convenee in audience.told
+        if convenee.email and convenee.person_id not in ids_with_login
+    ]
+    document_name = "den reviderade kallelsen" if previous_summons else "kallelsen"
+    packet_obstacle = by_link.find_packet_obstacle(session, meeting, context)
     return form.render(
         "meetings/agenda/summons.html",
         meeting=meeting,
-        packet=packet_routes.packet_panel(db.session(), meeting, require_actor()),
-        context=before.data if before and not changed else context,
-        before=before,
+        packet=packet_routes.build_packet_panel(db.session(), meeting, require_actor()),
+        context=previous_summons.data if previous_summons and not changed else context,
+        before=previous_summons,
         changed=changed,
         awaits_record=journey.awaits_record(meeting.state, meeting.hours.last_day, clock.today()),
-        late=domain.summons_is_late(meeting.day, clock.today(), days),
-        last_day=domain.last_summons_day(meeting.day, days),
-        days=days,
-        button_label=f"Skicka {what} till {pluralize(who.letters, 'en person', 'personer')}",
-        called=who.told,
-        removed=who.removed,
+        late=domain.is_summons_late(meeting.day, clock.today(), summons_days),
+        last_day=domain.last_summons_day(meeting.day, summons_days),
+        days=summons_days,
+        button_label=(
+            f"Skicka {document_name} till {pluralize(audience.letters, 'en person', 'personer')}"
+        ),
+        called=audience.told,
+        removed=audience.removed,
         missing=[
-            *parts.put_right(meeting, journey.before_sending(parts.facts_of(whole, days))),
+            *parts.add_fix_links(
+                meeting, journey.check_before_sending(parts.build_agenda_facts(whole, summons_days))
+            ),
             *(
                 lack
                 for panel in services.workspace_panels(session, meeting, require_actor())
@@ -207,20 +223,22 @@ def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
         ],
         # Those without an address are already in the list of what is missing.
         send_check=check_before_send(
-            session, (person.person_id for person in who.told if person.email), with_own_link=linked
+            session,
+            (person.person_id for person in audience.told if person.email),
+            with_own_link=link_reader_ids,
         ),
-        inside=inside,
-        in_annexes=in_annexes,
-        no_login=[one.name for one in no_login],
-        linked=bool(linked),
+        inside=summons_findings,
+        in_annexes=annex_findings,
+        no_login=[convenee.name for convenee in no_login],
+        linked=bool(link_reader_ids),
         offers_links=not organisation_queries.get_charter(session).papers_by_link
         and require_actor().may(MANAGE_ASSOCIATION),
-        no_packet=no_packet and format_error(no_packet),
+        no_packet=packet_obstacle and format_error(packet_obstacle),
         rows=rows,
         unreached=resending.list_unreached(session, meeting),
-        read_by=f"{opened} av {len(rows)} har öppnat kallelsen i Klubba.",
-        reminder=reminder(meeting),
-        sendings=[*map(parts.sending_shown, whole.summonses)],
+        read_by=f"{opened_count} av {len(rows)} har öppnat kallelsen i Klubba.",
+        reminder=build_reminder_context(meeting),
+        sendings=[*map(parts.build_summons_view, whole.summonses)],
     )
 
 
@@ -228,65 +246,73 @@ def _preview(meeting: Meeting, form: SendForm) -> ViewResponse:
 @requires(PLAN_MEETINGS)
 def send(day: date) -> ViewResponse:
     """Send the summons; a second click finds it sent and sends nothing."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
-    form, link = _submitted_form(meeting), absolute_url(url_for("meetings.workspace", day=day))
+    meeting = get_authorized_meeting(day, PLAN_MEETINGS)
+    form, link = _build_send_form(meeting), absolute_url(url_for("meetings.workspace", day=day))
     if form.run_on_submit(
-        summoning.send_summons, meeting=meeting, link=link, reply_link=reply_link
+        summoning.send_summons, meeting=meeting, link=link, reply_link=build_reply_url
     ):
-        words = "Kallelsen är skickad och registrerad i diariet."
+        message = "Kallelsen är skickad och registrerad i diariet."
         if not settings().smtp_host:
-            words = (
+            message = (
                 "Kallelsen är registrerad. Meddelandena ligger som filer: ingen e-post är inställd."
             )
         if form.with_packet.data:
-            words = (
+            message = (
                 "Kallelsen är registrerad i diariet. Meddelandena går när handlingspaketet är "
                 "klart."
             )
-        return flash_and_redirect(words, "meetings.workspace", day=day)
-    return _preview(meeting, form)
+        return flash_and_redirect(message, "meetings.workspace", day=day)
+    return _render_preview(meeting, form)
 
 
 @pages.get(f"{_SUMMONS}/utkast.docx")
 @requires(PLAN_MEETINGS)
 def summons_draft(day: date) -> ViewResponse:
     """Download the summons as a Word document as it would be sent now; nothing is stored."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
-    content = services.draft_summons(db.session(), meeting).content
-    name = f"Utkast till kallelse {day.isoformat()}.docx"
-    return download(content, filename=name, media_type=DOCX)
+    meeting = get_authorized_meeting(day, PLAN_MEETINGS)
+    content = services.render_draft_summons(db.session(), meeting).content
+    filename = f"Utkast till kallelse {day.isoformat()}.docx"
+    return download(content, filename=filename, media_type=DOCX)
 
 
 @pages.get(_VERSION)
 @requires(READ_AGENDA)
 def sent_summons(day: date, version: int) -> ViewResponse:
     """Show one version of the summons as it was sent."""
-    meeting = meeting_for(day, READ_AGENDA)
-    found = sending.summons(db.session(), meeting_id=meeting.id, version=version)
-    return _read(meeting, found)
+    meeting = get_authorized_meeting(day, READ_AGENDA)
+    summons_row = sending.get_summons(db.session(), meeting_id=meeting.id, version=version)
+    return _render_sent_summons(meeting, summons_row)
 
 
-def _read(meeting: Meeting, found: Summons) -> ViewResponse:
-    newest = queries.last_document(db.session(), meeting.id)
-    newest_version = newest.version if newest else found.version
-    sent = sent_papers(db.session(), meeting, found.version)
+def _render_sent_summons(meeting: Meeting, summons_row: Summons) -> ViewResponse:
+    newest = queries.find_last_summons_with_document(db.session(), meeting.id)
+    newest_version = newest.version if newest else summons_row.version
+    sent_contents = find_sent_papers(db.session(), meeting, summons_row.version)
     # For the office and in the minutes, an annex number may refer to another annex.
-    apart = require_actor().may(PLAN_MEETINGS, meeting) or meeting.state not in domain.AGENDA_OPEN
+    numbers_may_differ = (
+        require_actor().may(PLAN_MEETINGS, meeting) or meeting.state not in domain.AGENDA_OPEN
+    )
     person_id = require_actor().person_id
-    earlier, read_at = sending.read_before(db.session(), sent=found, person_id=person_id)
-    opened(found.id)
+    last_read, read_at = sending.find_previously_opened_summons(
+        db.session(), current_summons=summons_row, person_id=person_id
+    )
+    record_opened(summons_row.id)
     return render_template(
         "meetings/agenda/summons_read.html",
         meeting=meeting,
-        packet=packet_routes.packet_panel(db.session(), meeting, require_actor()),
-        summons=found,
-        context=changes.since_read(earlier.data, found.data) if earlier else found.data,
-        news=changes.change_sentences(earlier.data, found.data) if earlier else (),
+        packet=packet_routes.build_packet_panel(db.session(), meeting, require_actor()),
+        summons=summons_row,
+        context=changes.mark_changes_since_read(last_read.data, summons_row.data)
+        if last_read
+        else summons_row.data,
+        news=changes.describe_changes(last_read.data, summons_row.data) if last_read else (),
         read_at=read_at,
         newest=newest_version,
-        annexes=sent.annexes if sent else (),
-        sending=found.version if apart or found.version != newest_version else None,
-        sendings=[*map(parts.sending_shown, sending.summonses(db.session(), meeting.id))],
+        annexes=sent_contents.annexes if sent_contents else (),
+        sending=summons_row.version
+        if numbers_may_differ or summons_row.version != newest_version
+        else None,
+        sendings=[*map(parts.build_summons_view, sending.list_summonses(db.session(), meeting.id))],
     )
 
 
@@ -294,7 +320,7 @@ def _read(meeting: Meeting, found: Summons) -> ViewResponse:
 @requires(READ_AGENDA)
 def summons_file(day: date, version: int) -> ViewResponse:
     """Download the Word document of one summons, exactly as it was sent."""
-    meeting = meeting_for(day, READ_AGENDA)
-    found = sending.summons(db.session(), meeting_id=meeting.id, version=version)
-    opened(found.id)
-    return download_stored(db.or_404(found.file_version))
+    meeting = get_authorized_meeting(day, READ_AGENDA)
+    summons_row = sending.get_summons(db.session(), meeting_id=meeting.id, version=version)
+    record_opened(summons_row.id)
+    return download_stored(db.or_404(summons_row.file_version))

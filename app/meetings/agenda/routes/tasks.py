@@ -17,43 +17,50 @@ from app.meetings.agenda import queries, services
 from app.meetings.agenda.domain import MeetingState, journey, last_summons_day, replying
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS
-from app.meetings.agenda.queries.meetings import meetings_to_summon
-from app.meetings.agenda.queries.replies import AheadRow, called_by_seats, replies_ahead
+from app.meetings.agenda.queries.meetings import list_meetings_to_summon
+from app.meetings.agenda.queries.replies import (
+    AheadRow,
+    build_summoned_from_seats,
+    list_upcoming_replies,
+)
 from app.meetings.agenda.services.resending import list_unreached
 
-AHEAD = timedelta(days=30)  # how long before its deadline a summons becomes a task
+SUMMONS_TASK_LEAD = timedelta(days=30)  # how long before its deadline a summons becomes a task
 
 
-def summons_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+def list_summons_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """List the office's tasks for summonses that are due, late or need revising (rule SUM)."""
     if not actor.may(PLAN_MEETINGS):
         return []
-    days = organisation_queries.get_charter(session).summons_days
-    until = today + AHEAD + timedelta(days=days)
-    found = []
-    for row in meetings_to_summon(session, until):
+    summons_days = organisation_queries.get_charter(session).summons_days
+    until = today + SUMMONS_TASK_LEAD + timedelta(days=summons_days)
+    tasks = []
+    for row in list_meetings_to_summon(session, until):
         day = ui.short_date(row.held_on)
         if journey.awaits_minutes(row.state, row.hours.last_day, today):
             href = url_for("minutes.record_held", day=row.held_on)
-            found.append(Task(f"Skriv protokollet från sammanträdet {day}", href))
+            tasks.append(Task(f"Skriv protokollet från sammanträdet {day}", href))
             continue
         if row.state is MeetingState.SUMMONED and row.held_on < today:
             continue  # it goes on for several days
-        text, due = f"Skicka kallelsen till sammanträdet {day}", last_summons_day(row.held_on, days)
-        rule = f"{days} dagar före sammanträdet enligt arbetsordningen"
+        text, due = (
+            f"Skicka kallelsen till sammanträdet {day}",
+            last_summons_day(row.held_on, summons_days),
+        )
+        rule = f"{summons_days} dagar före sammanträdet enligt arbetsordningen"
         if row.state is MeetingState.SUMMONED:
-            meeting = queries.meeting(session, row.id)
-            found += _resending_tasks(session, meeting)
-            if not services.summons_data(session, meeting)["andringar"]:
+            meeting = queries.get_meeting(session, row.id)
+            tasks += _list_resending_tasks(session, meeting)
+            if not services.build_draft_context(session, meeting)["andringar"]:
                 continue  # the summons still matches the agenda and the convened people
             text, due = f"Skicka en reviderad kallelse till sammanträdet {day}", row.held_on
             rule = "Något har ändrats sedan kallelsen skickades"
         href = url_for("meetings.summons", day=row.held_on)
-        found.append(Task(text=text, href=href, due=due, rule=rule))
-    return found
+        tasks.append(Task(text=text, href=href, due=due, rule=rule))
+    return tasks
 
 
-def _resending_tasks(session: Session, meeting: Meeting) -> list[Task]:
+def _list_resending_tasks(session: Session, meeting: Meeting) -> list[Task]:
     return [
         Task(
             text=f"Skicka kallelsen till {person.name}, som har ny e-postadress",
@@ -65,15 +72,19 @@ def _resending_tasks(session: Session, meeting: Meeting) -> list[Task]:
     ]
 
 
-def reply_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+def list_reply_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """List tasks for the user's unanswered summonses and for meetings short of a quorum."""
-    rows = replies_ahead(session, today)
-    office = actor.may(PLAN_MEETINGS)
-    short = _short(session, rows, today) if office else ()
-    return [*_own(rows, actor), *_fetched(rows, actor, today), *short]
+    rows = list_upcoming_replies(session, today)
+    may_plan = actor.may(PLAN_MEETINGS)
+    quorum_tasks = _iter_quorum_tasks(session, rows, today) if may_plan else ()
+    return [
+        *_iter_unanswered_tasks(rows, actor),
+        *_iter_offline_reading_tasks(rows, actor, today),
+        *quorum_tasks,
+    ]
 
 
-def _own(rows: list[AheadRow], actor: Actor) -> Iterator[Task]:
+def _iter_unanswered_tasks(rows: list[AheadRow], actor: Actor) -> Iterator[Task]:
     for row in rows:
         if row.person_id != actor.person_id or row.answer is not None or row.moved:
             continue
@@ -85,7 +96,7 @@ def _own(rows: list[AheadRow], actor: Actor) -> Iterator[Task]:
         yield Task(text=text, href=href, due=row.held_on, mine=True)
 
 
-def _fetched(rows: list[AheadRow], actor: Actor, today: date) -> Iterator[Task]:
+def _iter_offline_reading_tasks(rows: list[AheadRow], actor: Actor, today: date) -> Iterator[Task]:
     """Yield a task to open tomorrow's papers, so that the device stores them for offline use."""
     for row in rows:
         if row.person_id == actor.person_id and row.held_on == today + timedelta(days=1):
@@ -97,20 +108,22 @@ def _fetched(rows: list[AheadRow], actor: Actor, today: date) -> Iterator[Task]:
             yield Task(text=text, href=href, due=row.held_on, mine=True)
 
 
-def _short(session: Session, rows: list[AheadRow], today: date) -> Iterator[Task]:
+def _iter_quorum_tasks(session: Session, rows: list[AheadRow], today: date) -> Iterator[Task]:
     """Yield a task for each meeting whose quorum is at risk (rule F13/K11)."""
-    for _, found in groupby(rows, key=lambda row: row.meeting_id):
-        asked = list(found)
-        held_on, body_id = asked[0].held_on, asked[0].body_id
+    for _, group in groupby(rows, key=lambda row: row.meeting_id):
+        meeting_replies = list(group)
+        held_on, body_id = meeting_replies[0].held_on, meeting_replies[0].body_id
         seats = organisation_queries.list_seats_on(session, body_id=body_id, day=held_on)
-        own = asked[0].body_kind is BodyKind.BOARD
-        least = organisation_queries.get_charter(session).board_seats if own else 0
-        foreseen = replying.forecast(called_by_seats(seats, asked), least)
-        if replying.worries(foreseen, held_on, today):
-            body = format_mid_sentence(asked[0].body_name)
+        is_board = meeting_replies[0].body_kind is BodyKind.BOARD
+        charter_seats = organisation_queries.get_charter(session).board_seats if is_board else 0
+        quorum = replying.forecast_quorum(
+            build_summoned_from_seats(seats, meeting_replies), charter_seats
+        )
+        if replying.is_quorum_at_risk(quorum, held_on, today):
+            body = format_mid_sentence(meeting_replies[0].body_name)
             yield Task(
                 text=f"Se till att {body} blir beslutsför {ui.short_date(held_on)}",
                 href=url_for("meetings.replies", day=held_on),
                 due=held_on,
-                rule=foreseen.text,
+                rule=quorum.text,
             )

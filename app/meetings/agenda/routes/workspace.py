@@ -26,28 +26,30 @@ from app.meetings.agenda.domain.agenda import KIND_WORDS
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.agenda.queries import ItemRow, sending
-from app.meetings.agenda.queries.meetings import MeetingWhole, StoryRow, meeting_of_case
-from app.meetings.agenda.routes import may_open, meeting_for, pages, parts, replying
-from app.meetings.agenda.routes.summons import opened
+from app.meetings.agenda.queries.meetings import MeetingWhole, StoryRow, find_meeting_of_case
+from app.meetings.agenda.routes import get_authorized_meeting, may_open, pages, parts, replying
+from app.meetings.agenda.routes.summons import record_opened
 from app.meetings.agenda.services import by_link
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
 
 
-_SENT = f"meeting.{domain.MeetingEvent.SUMMON}"
-_PAPERS = "reading.papers"  # of a package above
+_SUMMON_ACTION = f"meeting.{domain.MeetingEvent.SUMMON}"
+_PAPERS_ENDPOINT = "reading.papers"  # of a package above
 
 
-def _called(session: Session, meeting: Meeting, actor: Actor) -> ViewResponse:
+def _render_for_unseated_recipient(
+    session: Session, meeting: Meeting, actor: Actor
+) -> ViewResponse:
     """Render the page for a summoned user who has no seat today: only their own links."""
     panels = services.workspace_panels(session, meeting, actor)
-    own = [link for panel in panels for link in panel.own]
+    own_links = [link for panel in panels for link in panel.own]
     return render_template(
         "meetings/agenda/called.html",
         meeting=meeting,
-        own=[*own, *replying.way_to_answer(meeting, actor.person_id)],
-        papers=by_link.own_link(session, meeting, actor),
+        own=[*own_links, *replying.list_reply_links(meeting, actor.person_id)],
+        papers=by_link.find_own_link(session, meeting, actor),
         term=organisation_queries.describe_term_gap(session, actor.person_id, clock.today()),
     )
 
@@ -57,95 +59,101 @@ def _called(session: Session, meeting: Meeting, actor: Actor) -> ViewResponse:
 def workspace(day: date) -> ViewResponse:
     """Show a meeting's overview; e-mails link here, so it also serves a user whose seat ended."""
     session, actor = db.session(), require_actor()
-    meeting = queries.meeting_on(session, day)
-    if not actor.may(READ_MEETINGS, meeting) and sending.was_called(
+    meeting = queries.get_meeting_on(session, day)
+    if not actor.may(READ_MEETINGS, meeting) and sending.was_summoned(
         session, meeting.id, actor.person_id
     ):
-        return _called(session, meeting, actor)
+        return _render_for_unseated_recipient(session, meeting, actor)
     authorize(READ_MEETINGS, meeting)
-    office = actor.may(PLAN_MEETINGS, meeting)
-    reads = actor.may(READ_AGENDA, meeting)
-    whole = sending.meeting_whole(session, meeting, written=office)
-    days = (
+    may_plan = actor.may(PLAN_MEETINGS, meeting)
+    may_read_agenda = actor.may(READ_AGENDA, meeting)
+    whole = sending.load_meeting_whole(session, meeting, as_draft=may_plan)
+    summons_days = (
         organisation_queries.get_charter(session).summons_days
         if meeting.state in domain.UNSENT
         else None
     )
-    if reads and not office and whole.summonses:
-        opened(whole.summonses[0].id)  # the e-mail links here, and the whole agenda is shown
+    if may_read_agenda and not may_plan and whole.summonses:
+        record_opened(whole.summonses[0].id)  # the e-mail links here, and the whole agenda is shown
     panels = services.workspace_panels(session, meeting, actor)
-    answers, convener = replying.replies_part(whole, actor, office=office), meeting.convener
-    said = answers["by_person"] if answers else {}
+    replies_panel, convener = (
+        replying.build_replies_panel(whole, actor, office=may_plan),
+        meeting.convener,
+    )
+    answers_by_person = replies_panel["by_person"] if replies_panel else {}
     # Answers are shown for the people that the forecast counts; a summons has only names.
-    called = whole.sent.convened if whole.sent and not said else whole.convened
-    next_ = _next(meeting, panels, office=office)
+    convened = whole.sent.convened if whole.sent and not answers_by_person else whole.convened
+    next_ = _build_next_step(meeting, panels, office=may_plan)
     return render_template(
         "meetings/agenda/workspace.html",
         meeting=meeting,
         whole=whole,
-        office=office,
-        reads=reads,
+        office=may_plan,
+        reads=may_read_agenda,
         open=meeting.state in domain.AGENDA_OPEN,
         has_begun=meeting.state in domain.AGENDA_OPEN and meeting.hours.begins <= clock.now(),
         state_word=domain.STATE_WORDS[meeting.state],
         state_mark=parts.STATE_MARKS[meeting.state],
-        steps=_steps(whole, days),
+        steps=_build_stepper(whole, summons_days),
         next=next_,
-        missing=_missing(whole, panels, days, office=office)
-        + (answers["lacks"] if answers else []),
-        answers=answers,
+        missing=_list_missing(whole, panels, summons_days, office=may_plan)
+        + (replies_panel["lacks"] if replies_panel else []),
+        answers=replies_panel,
         panels=[panel for panel in panels if panel.links]
         if meeting.state in domain.NOT_OVER
         else (),
-        papers=reads
-        and not (next_ and next_["endpoint"] == _PAPERS)
-        and may_open(_PAPERS, meeting),
+        papers=may_read_agenda
+        and not (next_ and next_["endpoint"] == _PAPERS_ENDPOINT)
+        and may_open(_PAPERS_ENDPOINT, meeting),
         may_wish=meeting.state in domain.AGENDA_OPEN and actor.may(policies.WISH_MATTER, meeting),
         kinds=KIND_WORDS,
-        times=parts.times_of(whole.items, meeting.starts_at),
-        marks=(office and parts.since_sent_of(whole).marks) or _added_late(whole.items),
+        times=parts.list_item_start_times(whole.items, meeting.starts_at),
+        marks=(may_plan and parts.get_changes_since_summons(whole).marks)
+        or _map_added_late_marks(whole.items),
         register=actor.may(READ_REGISTER),
-        columns=replying.columns_of(called, said),
+        columns=replying.build_convened_columns(convened, answers_by_person),
         convener=whole.sent.convener if whole.sent else convener.name if convener else "",
-        called=len(called.everybody),
+        called=len(convened.everybody),
     )
 
 
-def _steps(whole: MeetingWhole, days: int | None) -> tuple[Step, ...]:
+def _build_stepper(whole: MeetingWhole, summons_days: int | None) -> tuple[Step, ...]:
     """Build the stepper's rows, with the dates of past and coming steps."""
-    taken = {event: clock.local_date(at) for event, at in whole.story.taken.items()}
+    event_days = {event: clock.local_date(at) for event, at in whole.story.taken.items()}
     if whole.summonses and whole.summonses[0].outside_on:
-        taken[domain.MeetingEvent.SUMMON] = whole.summonses[0].outside_on
-    is_afterwards = whole.meeting.case.opened_on > whole.meeting.held_on
-    if is_afterwards:  # when it was entered says nothing about its planning
-        taken.pop(domain.MeetingEvent.BEGIN_AGENDA, None)
-    return journey.steps(
+        event_days[domain.MeetingEvent.SUMMON] = whole.summonses[0].outside_on
+    entered_afterwards = whole.meeting.case.opened_on > whole.meeting.held_on
+    if entered_afterwards:  # when it was entered says nothing about its planning
+        event_days.pop(domain.MeetingEvent.BEGIN_AGENDA, None)
+    return journey.build_steps(
         whole.meeting.state,
-        planned_on=None if is_afterwards else whole.meeting.case.opened_on,
+        planned_on=None if entered_afterwards else whole.meeting.case.opened_on,
         held_on=whole.meeting.day,
-        summons_days=days,
-        taken=taken,
+        summons_days=summons_days,
+        event_days=event_days,
     )
 
 
-def _added_late(items: Sequence[ItemRow]) -> dict[int, str]:
+def _map_added_late_marks(items: Sequence[ItemRow]) -> dict[int, str]:
     """Return a mark for each item that no summons has, once one has been sent."""
-    sent = any(item.sent_as for item in items)
-    return {item.id: "Tillagt efter kallelsen" for item in items if sent and not item.sent_as}
+    has_summons = any(item.sent_as for item in items)
+    return {
+        item.id: "Tillagt efter kallelsen" for item in items if has_summons and not item.sent_as
+    }
 
 
 @pages.get("/<day:day>/efter")
 @requires(READ_MEETINGS)
 def after(day: date) -> ViewResponse:
     """Show what is done once the meeting is over: signatures, notices, extracts, corrections."""
-    meeting = meeting_for(day, READ_MEETINGS)
+    meeting = get_authorized_meeting(day, READ_MEETINGS)
     if meeting.state in domain.NOT_OVER:
         return redirect_to("meetings.workspace", day=day)
     panels = services.workspace_panels(db.session(), meeting, require_actor())
     return render_template(
         "meetings/agenda/after.html",
         meeting=meeting,
-        next=_next(meeting, panels, office=require_actor().may(PLAN_MEETINGS, meeting)),
+        next=_build_next_step(meeting, panels, office=require_actor().may(PLAN_MEETINGS, meeting)),
         missing=[lack for panel in panels for lack in panel.lacks],
         panels=[panel for panel in panels if panel.links],
     )
@@ -155,41 +163,51 @@ def after(day: date) -> ViewResponse:
 @requires(READ_MEETINGS)
 def events(day: date) -> ViewResponse:
     """Show the meeting's history, newest first."""
-    meeting, actor = meeting_for(day, READ_MEETINGS), require_actor()
-    whole = sending.meeting_whole(db.session(), meeting, written=actor.may(PLAN_MEETINGS, meeting))
-    everything = actor.may(READ_AGENDA, meeting)  # what was done to a draft is for its readers
-    shown = [
+    meeting, actor = get_authorized_meeting(day, READ_MEETINGS), require_actor()
+    whole = sending.load_meeting_whole(
+        db.session(), meeting, as_draft=actor.may(PLAN_MEETINGS, meeting)
+    )
+    may_read_agenda = actor.may(READ_AGENDA, meeting)  # what was done to a draft is for its readers
+    event_rows = [
         {"when": ui.date_and_time(e.at), "iso": e.at.isoformat(), "who": e.who, "text": e.sentence}
-        for e in _story(whole)
-        if everything or e.action.startswith("meeting.")
+        for e in _list_visible_events(whole)
+        if may_read_agenda or e.action.startswith("meeting.")
     ]
-    return render_template("meetings/agenda/events.html", meeting=meeting, events=shown)
+    return render_template("meetings/agenda/events.html", meeting=meeting, events=event_rows)
 
 
-def _story(whole: MeetingWhole) -> tuple[StoryRow, ...]:
+def _list_visible_events(whole: MeetingWhole) -> tuple[StoryRow, ...]:
     """Return the meeting's events; a reader of the summons does not see later agenda edits."""
     events = whole.story.events  # the newest first
     if whole.sent is None:
         return events
-    sent = next((n for n, one in enumerate(events) if one.action == _SENT), len(events))
-    since = tuple(one for one in events[:sent] if not one.action.startswith(parts.AGENDA_ACTS))
-    return since + events[sent:]
+    summons_index = next(
+        (n for n, event in enumerate(events) if event.action == _SUMMON_ACTION), len(events)
+    )
+    events_since = tuple(
+        event
+        for event in events[:summons_index]
+        if not event.action.startswith(parts.AGENDA_CHANGE_ACTIONS)
+    )
+    return events_since + events[summons_index:]
 
 
-def _next(meeting: Meeting, panels: Sequence[Panel], *, office: bool) -> dict[str, Any] | None:
+def _build_next_step(
+    meeting: Meeting, panels: Sequence[Panel], *, office: bool
+) -> dict[str, Any] | None:
     called_off = meeting.calendar_sequence > 0
-    found = journey.next_step(meeting.state, office=office, called_off=called_off)
-    begins = journey.can_be_led(meeting.state, meeting.held_on, clock.today())
-    if begins and policies.chairs_its_body(require_actor(), meeting):
-        found = journey.LEAD
+    step = journey.next_step(meeting.state, is_office=office, cancellation_sent=called_off)
+    is_leadable = journey.can_be_led(meeting.state, meeting.held_on, clock.today())
+    if is_leadable and policies.chairs_its_body(require_actor(), meeting):
+        step = journey.LEAD_MEETING
     if office and journey.awaits_minutes(meeting.state, meeting.hours.last_day, clock.today()):
-        found = journey.RECORD_HELD
-    if found is None or not may_open(found.endpoint, meeting):
+        step = journey.RECORD_HELD
+    if step is None or not may_open(step.endpoint, meeting):
         return None
-    text = next((panel.next_text for panel in panels if panel.next_text), found.text)
-    label = next((panel.next_label for panel in panels if panel.next_label), found.label)
-    of_meeting = any("day" in r.arguments for r in current_app.url_map.iter_rules(found.endpoint))
-    href = url_for(found.endpoint, day=meeting.day) if of_meeting else url_for(found.endpoint)
+    text = next((panel.next_text for panel in panels if panel.next_text), step.text)
+    label = next((panel.next_label for panel in panels if panel.next_label), step.label)
+    takes_day = any("day" in r.arguments for r in current_app.url_map.iter_rules(step.endpoint))
+    href = url_for(step.endpoint, day=meeting.day) if takes_day else url_for(step.endpoint)
     # An action for the day of the meeting is not a primary button before that day.
     early = meeting.state is MeetingState.SUMMONED and clock.today() < meeting.held_on
     return {
@@ -197,38 +215,42 @@ def _next(meeting: Meeting, panels: Sequence[Panel], *, office: bool) -> dict[st
         "href": href,
         "text": text,
         "early": early and office,
-        "endpoint": found.endpoint,
+        "endpoint": step.endpoint,
     }
 
 
-def _missing(
-    whole: MeetingWhole, panels: Sequence[Panel], days: int | None, *, office: bool
+def _list_missing(
+    whole: MeetingWhole, panels: Sequence[Panel], summons_days: int | None, *, office: bool
 ) -> list[PanelLack]:
     """List what the meeting lacks: everything for the office, the panels' part for others."""
-    others = [lack for panel in panels for lack in panel.lacks]
+    panel_lacks = [lack for panel in panels for lack in panel.lacks]
     if not office:
-        return others
-    own = parts.put_right(whole.meeting, journey.lacks(parts.facts_of(whole, days)))
-    return [*_unreached(whole), *own, *others]
+        return panel_lacks
+    agenda_lacks = parts.add_fix_links(
+        whole.meeting, journey.check_before_meeting(parts.build_agenda_facts(whole, summons_days))
+    )
+    return [*_list_undelivered_warnings(whole), *agenda_lacks, *panel_lacks]
 
 
-def _unreached(whole: MeetingWhole) -> list[PanelLack]:
+def _list_undelivered_warnings(whole: MeetingWhole) -> list[PanelLack]:
     """Warn of recipients whom the newest summons did not reach, until the meeting begins."""
     if whole.meeting.state not in domain.AGENDA_OPEN or not whole.summonses:
         return []
     names = [
-        one.name for one in whole.summonses[0].recipients if one.letter.state in UNDELIVERED_STATES
+        recipient.name
+        for recipient in whole.summonses[0].recipients
+        if recipient.letter.state in UNDELIVERED_STATES
     ]
     if not names:
         return []
-    to = names[0] if len(names) == 1 else f"{len(names)} personer"
-    text = f"Meddelandet med kallelsen kom inte fram till {to}"
+    addressee = names[0] if len(names) == 1 else f"{len(names)} personer"
+    text = f"Meddelandet med kallelsen kom inte fram till {addressee}"
     return [PanelLack(text, url_for("letters.index"), "late")]
 
 
-def meeting_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Build the case page's panel that links to the meeting whose records the case holds."""
-    meeting = meeting_of_case(session, case.id)
+    meeting = find_meeting_of_case(session, case.id)
     if meeting is None or not actor.may(READ_MEETINGS, meeting):
         return CasePanel()
     link = PanelLink(

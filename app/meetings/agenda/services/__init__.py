@@ -4,28 +4,32 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Hook
-from app.meetings.agenda.documents import SinceSent, since_sent
+from app.meetings.agenda.documents import ChangesSinceSummons, compute_changes_since_summons
 from app.meetings.agenda.domain import Panel
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.notifications import build_calendar_event
 from app.meetings.agenda.queries.by_link import marked_documents
 from app.meetings.agenda.services.agenda import (
     begin_agenda,
+    notify_case_of_agenda_change,
     previous_changed,
-    step,
-    update_case,
-    wait_again,
+    requeue_matters,
+    transition_meeting,
 )
 from app.meetings.agenda.services.offers import annex_offers, list_offers
 from app.meetings.agenda.services.outside import record_past_summons
 from app.meetings.agenda.services.planning import create_meeting
-from app.meetings.agenda.services.summoning import draft_summons, summons_data, summons_sent
+from app.meetings.agenda.services.summoning import (
+    build_draft_context,
+    render_draft_summons,
+    summons_sent,
+)
 from app.meetings.agenda.services.waiting import (
-    drop,
+    drop_matter,
+    enqueue_matter,
     put_case_on_agenda,
     replace_ruling,
     take_case_off_agenda,
-    wait,
 )
 
 workspace_panels: Hook[[Session, Meeting, Actor], Panel] = Hook()

@@ -23,140 +23,173 @@ from app.meetings.agenda import domain, models, queries
 from app.meetings.agenda.domain import agenda
 from app.meetings.agenda.domain.agenda import StandingItem
 from app.meetings.agenda.queries import agenda as item_queries
-from app.meetings.agenda.queries.meetings import meetings_of_body
+from app.meetings.agenda.queries.meetings import list_meetings_of_body
 
 previous_changed: Hook[[Session, int, Callable[[str], str]], None] = Hook()
 
 
-_WRITTEN = frozenset({domain.MeetingState.IN_SESSION, domain.MeetingState.MINUTES_DRAFTING})
+_MINUTES_OPEN_STATES = frozenset(
+    {domain.MeetingState.IN_SESSION, domain.MeetingState.MINUTES_DRAFTING}
+)
 
 
 @contextmanager
-def following(session: Session, *, actor: Actor | None, body_id: int) -> Iterator[None]:
+def syncing_previous_minutes(
+    session: Session, *, actor: Actor | None, body_id: int
+) -> Iterator[None]:
     """Wrap changes to a body's meetings, then update their items on the previous minutes."""
-    names = {meeting.id: name for meeting, name in previous(session, body_id).items()}
+    old_names = {
+        meeting.id: name for meeting, name in map_previous_meeting_names(session, body_id).items()
+    }
     yield
     session.flush()
-    after = previous(session, body_id)
-    held = frozenset(filter(None, after.values()))
-    for meeting, now in after.items():
-        before = names.get(meeting.id, now)
-        anew = partial(agenda.follow_previous, before=before, now=now, held=held)
-        if meeting.state in _WRITTEN:
-            previous_changed(session, meeting.id, anew)
+    new_names = map_previous_meeting_names(session, body_id)
+    meeting_names = frozenset(filter(None, new_names.values()))
+    for meeting, new_name in new_names.items():
+        old_name = old_names.get(meeting.id, new_name)
+        update_clause = partial(
+            agenda.update_previous_minutes_clause,
+            old_previous=old_name,
+            new_previous=new_name,
+            meeting_names=meeting_names,
+        )
+        if meeting.state in _MINUTES_OPEN_STATES:
+            previous_changed(session, meeting.id, update_clause)
         if meeting.state in domain.AGENDA_OPEN:
-            if now and not before and meeting.body.kind is not BodyKind.BOARD:
-                _add_previous(session, actor, meeting, now)
-            _follow(session, actor, meeting, anew)
+            if new_name and not old_name and meeting.body.kind is not BodyKind.BOARD:
+                _add_previous_minutes_item(session, actor, meeting, new_name)
+            _update_previous_minutes_items(session, actor, meeting, update_clause)
 
 
-def previous(session: Session, body_id: int) -> dict[models.Meeting, str]:
+def map_previous_meeting_names(session: Session, body_id: int) -> dict[models.Meeting, str]:
     """Return the body's meetings in order, each with the name of the one before ("" for none)."""
-    meetings = meetings_of_body(session, body_id)
-    names = agenda.named([(one.held_on, one.starts_at) for one in meetings])
+    meetings = list_meetings_of_body(session, body_id)
+    names = agenda.format_meeting_dates(
+        [(meeting.held_on, meeting.starts_at) for meeting in meetings]
+    )
     return dict(zip(meetings, ("", *names), strict=False))
 
 
-def _follow(
-    session: Session, actor: Actor | None, meeting: models.Meeting, anew: Callable[[str], str]
+def _update_previous_minutes_items(
+    session: Session,
+    actor: Actor | None,
+    meeting: models.Meeting,
+    update_clause: Callable[[str], str],
 ) -> None:
-    for item in item_queries.items(session, meeting.id):
-        wrong = [one for one in item.clauses if anew(one.text) != one.text]
-        if item.standing is not domain.StandingPart.PREVIOUS_MINUTES or not wrong:
+    for item in item_queries.list_item_entities(session, meeting.id):
+        outdated_clauses = [
+            clause for clause in item.clauses if update_clause(clause.text) != clause.text
+        ]
+        if item.standing is not domain.StandingPart.PREVIOUS_MINUTES or not outdated_clauses:
             continue
-        for clause in wrong:
-            clause.text = anew(clause.text)
+        for clause in outdated_clauses:
+            clause.text = update_clause(clause.text)
         flag_modified(item, "heading")  # bump the version, in case somebody has the item open
-        why = "eftersom ett annat sammanträde nu är det föregående"
-        _note_item(session, actor, item, "edited", f"ändrade ärendet ”{item.heading}”, {why}")
+        reason = "eftersom ett annat sammanträde nu är det föregående"
+        _audit_item(session, actor, item, "edited", f"ändrade ärendet ”{item.heading}”, {reason}")
     session.flush()
 
 
-def _add_previous(session: Session, actor: Actor | None, meeting: models.Meeting, now: str) -> None:
+def _add_previous_minutes_item(
+    session: Session, actor: Actor | None, meeting: models.Meeting, previous_name: str
+) -> None:
     """Add the item on the previous minutes to what was a committee's first meeting."""
-    items = item_queries.items(session, meeting.id)
+    items = item_queries.list_item_entities(session, meeting.id)
     charter = organisation_queries.get_charter(session)
-    fixed = agenda.standing_items(charter.fixed_items, now)
-    place = next(
-        (n for n, x in enumerate(fixed) if x.standing is domain.StandingPart.PREVIOUS_MINUTES), None
+    standing_items = agenda.build_standing_items(charter.fixed_items, previous_name)
+    standing_index = next(
+        (
+            n
+            for n, standing_item in enumerate(standing_items)
+            if standing_item.standing is domain.StandingPart.PREVIOUS_MINUTES
+        ),
+        None,
     )
-    if place is None or any(
+    if standing_index is None or any(
         item.standing is domain.StandingPart.PREVIOUS_MINUTES for item in items
     ):
         return
-    earlier = {one.heading for one in fixed[:place]}
-    at = max((n for n, item in enumerate(items, start=1) if item.heading in earlier), default=0)
+    earlier_headings = {standing_item.heading for standing_item in standing_items[:standing_index]}
+    insert_after = max(
+        (n for n, item in enumerate(items, start=1) if item.heading in earlier_headings), default=0
+    )
     for position, item in enumerate(items, start=1):
-        item.position = position if position <= at else position + 1
-    added = standing_row(meeting, at + 1, fixed[place])
-    session.add(added)
-    sentence = f"lade till ärendet ”{added.heading}”, eftersom ett sammanträde nu kommer före"
-    _note_item(session, actor, added, "added", sentence)
+        item.position = position if position <= insert_after else position + 1
+    new_item = build_standing_item_entity(meeting, insert_after + 1, standing_items[standing_index])
+    session.add(new_item)
+    sentence = f"lade till ärendet ”{new_item.heading}”, eftersom ett sammanträde nu kommer före"
+    _audit_item(session, actor, new_item, "added", sentence)
 
 
-def standing_row(meeting: models.Meeting, position: int, fixed: StandingItem) -> models.AgendaItem:
+def build_standing_item_entity(
+    meeting: models.Meeting, position: int, standing_item: StandingItem
+) -> models.AgendaItem:
     """Build the AgendaItem for a standing item, with its default proposal."""
     return models.AgendaItem(
         meeting_id=meeting.id,
         position=position,
-        kind=fixed.kind,
-        standing=fixed.standing,
-        heading=fixed.heading,
-        clauses=_clauses(fixed.clauses),
+        kind=standing_item.kind,
+        standing=standing_item.standing,
+        heading=standing_item.heading,
+        clauses=_build_clauses(standing_item.clauses),
     )
 
 
-def renumber(session: Session, meeting: models.Meeting) -> None:
+def renumber_annexes(session: Session, meeting: models.Meeting) -> None:
     """Number the annexes 1, 2, 3 in the order of the agenda; a sent number stays as it is."""
     if meeting.state not in domain.UNSENT:
         return
     session.flush()
-    papers = item_queries.annex_entities(session, meeting.id)
-    wanted = {paper.id: number for number, paper in enumerate(papers, start=1)}
-    wrong = [paper for paper in papers if paper.number != wanted[paper.id]]
+    annexes = item_queries.list_annex_entities(session, meeting.id)
+    numbers_by_id = {annex.id: number for number, annex in enumerate(annexes, start=1)}
+    misnumbered = [annex for annex in annexes if annex.number != numbers_by_id[annex.id]]
     for sign in (-1, 1):  # go through negative numbers, since the numbers are unique
-        for paper in wrong:
+        for annex in misnumbered:
             session.execute(
                 update(models.Annex)
-                .where(models.Annex.id == paper.id)
-                .values(number=sign * wanted[paper.id])
+                .where(models.Annex.id == annex.id)
+                .values(number=sign * numbers_by_id[annex.id])
             )
 
 
-def next_number(session: Session, meeting: models.Meeting) -> int:
+def next_annex_number(session: Session, meeting: models.Meeting) -> int:
     """Return the number of an annex that is added now; a number that was sent is not used again."""
     queries.lock_meeting(session, meeting.id)
-    present = [paper.number for paper in item_queries.annex_entities(session, meeting.id)]
-    sent = queries.last_document(session, meeting.id)
-    items = sent.data.get("arenden", ()) if sent else ()
-    frozen = [int(paper["nr"]) for item in items for paper in item["bilagor"]]
-    return max([0, *present, *frozen]) + 1
+    current_numbers = [
+        annex.number for annex in item_queries.list_annex_entities(session, meeting.id)
+    ]
+    last_summons = queries.find_last_summons_with_document(session, meeting.id)
+    items = last_summons.data.get("arenden", ()) if last_summons else ()
+    sent_numbers = [int(annex["nr"]) for item in items for annex in item["bilagor"]]
+    return max([0, *current_numbers, *sent_numbers]) + 1
 
 
-def update_case(session: Session, *, actor: Actor | None, case_id: int | None) -> None:
+def notify_case_of_agenda_change(
+    session: Session, *, actor: Actor | None, case_id: int | None
+) -> None:
     """Update a case's matter after the case has been added to or removed from an agenda."""
     session.flush()
     if case_id is not None:
         register.treatment_changed(session, actor, case_id)
 
 
-def may_return(session: Session, case_id: int | None) -> bool:
+def can_restore_ruling_item(session: Session, case_id: int | None) -> bool:
     """Return whether an item with a proposed ruling can be restored: no other agenda has it."""
     matter = register.find_matter(session, case_id)
     return matter is None or matter.stage is MatterStage.WAITING
 
 
-def wait_again(session: Session, matters: Iterable[models.WaitingMatter]) -> None:
+def requeue_matters(session: Session, matters: Iterable[models.WaitingMatter]) -> None:
     """Requeue matters whose item was removed or whose meeting was cancelled."""
     for matter in matters:
         matter.agenda_item_id = None
     session.flush()
 
 
-_step = audit_log.Transitioner(domain.MEETING_MACHINE)
-_note = audit_log.Recorder("agenda")
-_note_item = audit_log.Recorder("agenda_item")
-LONGEST = 24 * 60  # minutes
+_transition = audit_log.Transitioner(domain.MEETING_MACHINE)
+_record_audit = audit_log.Recorder("agenda")
+_audit_item = audit_log.Recorder("agenda_item")
+MAX_PLANNED_MINUTES = 24 * 60  # minutes
 _FIELDS = ("heading", "kind", "background", "presenter", "case_id", "subordinate")
 _LABELS = {"heading": "Rubrik", "background": "Bakgrund", "presenter": "Föredragande"}
 
@@ -180,13 +213,18 @@ def add_standing_items(session: Session, meeting: models.Meeting) -> None:
     it met before it had Klubba.
     """
     charter = organisation_queries.get_charter(session)
-    before = previous(session, meeting.body_id)[meeting]
-    fixed_items = agenda.standing_items(charter.fixed_items, before)
-    if not before and meeting.body.kind is not BodyKind.BOARD:
+    previous_name = map_previous_meeting_names(session, meeting.body_id)[meeting]
+    fixed_items = agenda.build_standing_items(charter.fixed_items, previous_name)
+    if not previous_name and meeting.body.kind is not BodyKind.BOARD:
         fixed_items = tuple(
-            x for x in fixed_items if x.standing is not domain.StandingPart.PREVIOUS_MINUTES
+            standing_item
+            for standing_item in fixed_items
+            if standing_item.standing is not domain.StandingPart.PREVIOUS_MINUTES
         )
-    session.add_all(standing_row(meeting, at, one) for at, one in enumerate(fixed_items, start=1))
+    session.add_all(
+        build_standing_item_entity(meeting, position, standing_item)
+        for position, standing_item in enumerate(fixed_items, start=1)
+    )
     session.flush()
 
 
@@ -213,48 +251,55 @@ def add_item(
         DomainError: ``agenda.no_heading`` on ``heading``; what is wrong with the details;
             ``meeting.agenda_closed`` once the meeting has begun, unless ``added_late``.
     """
-    wanted = _kept({"heading": "", "kind": domain.ItemKind.DECISION, "background": "", **values})
+    columns = _validate_item_values(
+        {"heading": "", "kind": domain.ItemKind.DECISION, "background": "", **values}
+    )
     if added_late:
         begin_agenda(session, actor=actor, meeting=meeting)
     else:
-        open_agenda(session, actor, meeting)
+        ensure_agenda_open(session, actor, meeting)
     item = models.AgendaItem(
-        meeting_id=meeting.id, position=0, standing=standing, added_late=added_late, **wanted
+        meeting_id=meeting.id, position=0, standing=standing, added_late=added_late, **columns
     )
     if former_id is not None and session.get(models.AgendaItem, former_id) is None:
         item.id = former_id
     item.ruling = ruling_to_json(ruling)
-    item.clauses = _clauses((*item.ruling_texts, *split_att_clauses(clauses)))
-    _place(session, meeting, item, last=wanted.get("subordinate", False))
+    item.clauses = _build_clauses((*item.ruling_texts, *split_att_clauses(clauses)))
+    _insert_item(session, meeting, item, last=columns.get("subordinate", False))
     origin = {"item": item.id, "form": once} if once else {}
-    _note(session, actor, meeting, "item_added", f"lade till ärendet ”{item.heading}”", **origin)
+    _record_audit(
+        session, actor, meeting, "item_added", f"lade till ärendet ”{item.heading}”", **origin
+    )
     return item
 
 
-def _kept(values: Mapping[str, Any]) -> dict[str, Any]:
+def _validate_item_values(values: Mapping[str, Any]) -> dict[str, Any]:
     """Validate an item's input and return it as cleaned column values; raises DomainError."""
-    found = dict(values)
-    if not found["heading"].strip():
+    columns = dict(values)
+    if not columns["heading"].strip():
         raise DomainError("agenda.no_heading", field="heading")
-    details = found.pop("details", domain.ItemDetails())
-    if details.planned_minutes is not None and not 0 < details.planned_minutes <= LONGEST:
+    details = columns.pop("details", domain.ItemDetails())
+    if (
+        details.planned_minutes is not None
+        and not 0 < details.planned_minutes <= MAX_PLANNED_MINUTES
+    ):
         raise DomainError("agenda.minutes", field="planned_minutes")
     if details.election_count is not None and details.election_count < 1:
         raise DomainError("agenda.election_count", field="election_count")
     if "details" in values:
-        found |= asdict(details)
-    for name, value in found.items():
+        columns |= asdict(details)
+    for name, value in columns.items():
         if type(value) is str:  # and not a kind
-            found[name] = value.strip()
-    return found | {"heading": agenda.clean_heading(found["heading"])}
+            columns[name] = value.strip()
+    return columns | {"heading": agenda.strip_heading_number(columns["heading"])}
 
 
-def details_of(item: models.AgendaItem) -> domain.ItemDetails:
+def get_item_details(item: models.AgendaItem) -> domain.ItemDetails:
     """Return an item's planned minutes, election fields and secrecy as ``ItemDetails``."""
     return db.from_row(domain.ItemDetails, item)
 
 
-def _clauses(texts: Iterable[str]) -> list[models.ProposalClause]:
+def _build_clauses(texts: Iterable[str]) -> list[models.ProposalClause]:
     return [
         models.ProposalClause(position=position, text=text)
         for position, text in enumerate(texts, start=1)
@@ -265,21 +310,23 @@ def find_new_position(session: Session, headings: Sequence[str], *, subordinate:
     """Return the index that a new item gets among items with these headings."""
     charter = organisation_queries.get_charter(session)
     closing = [line.strip() for line in charter.closing_items.splitlines()]
-    return len(headings) if subordinate else agenda.place_of_new(headings, closing)
+    return len(headings) if subordinate else agenda.index_for_new_item(headings, closing)
 
 
-def _place(
+def _insert_item(
     session: Session, meeting: models.Meeting, item: models.AgendaItem, *, last: bool
 ) -> None:
-    present = list(item_queries.items(session, meeting.id))
-    at = find_new_position(session, [other.heading for other in present], subordinate=last)
+    existing_items = list(item_queries.list_item_entities(session, meeting.id))
+    index = find_new_position(
+        session, [other.heading for other in existing_items], subordinate=last
+    )
     session.add(item)
     session.flush()
-    order = [other.id for other in present]
-    _write_order(session, meeting, [*order[:at], item.id, *order[at:]])
+    order = [other.id for other in existing_items]
+    _write_order(session, meeting, [*order[:index], item.id, *order[index:]])
 
 
-def open_agenda(session: Session, actor: Actor | None, meeting: models.Meeting) -> None:
+def ensure_agenda_open(session: Session, actor: Actor | None, meeting: models.Meeting) -> None:
     """Refuse once the meeting has begun; move a planned meeting to drafting."""
     if meeting.state not in domain.AGENDA_OPEN:
         raise DomainError("meeting.agenda_closed")
@@ -290,10 +337,10 @@ def begin_agenda(session: Session, *, actor: Actor | None, meeting: models.Meeti
     """Move a planned meeting to the drafting state; does nothing in other states."""
     if meeting.state is domain.MeetingState.PLANNED:
         event, sentence = domain.MeetingEvent.BEGIN_AGENDA, "började skriva dagordningen"
-        step(session, actor=actor, meeting=meeting, event=event, sentence=sentence)
+        transition_meeting(session, actor=actor, meeting=meeting, event=event, sentence=sentence)
 
 
-def step(
+def transition_meeting(
     session: Session,
     *,
     actor: Actor | None,
@@ -301,14 +348,14 @@ def step(
     event: domain.MeetingEvent,
     sentence: str,
     facts: domain.MeetingFacts | None = None,
-    **noted: Any,
+    **details: Any,
 ) -> None:
     """Apply a state machine event to the meeting and log it; other packages use it too.
 
     Raises:
         DomainError: when the event is not allowed in the present state.
     """
-    _step(session, actor, meeting, event, sentence, facts or domain.MeetingFacts(), **noted)
+    _transition(session, actor, meeting, event, sentence, facts or domain.MeetingFacts(), **details)
 
 
 def edit_item(
@@ -333,51 +380,55 @@ def edit_item(
             is wrong with the details.
         EditConflict: with both texts, when somebody else saved other ones since ``version``.
     """
-    item = item_queries.item(session, meeting_id=meeting.id, item_id=item_id)
-    wanted = _kept({**{name: getattr(item, name) for name in _FIELDS}, **values})
-    open_agenda(session, actor, meeting)
-    before = {name: getattr(item, name) for name in wanted}
-    earlier = tuple(clause.text for clause in item.clauses)
-    if item.ruling and wanted["case_id"] != item.case_id:
+    item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
+    columns = _validate_item_values({**{name: getattr(item, name) for name in _FIELDS}, **values})
+    ensure_agenda_open(session, actor, meeting)
+    old_values = {name: getattr(item, name) for name in columns}
+    old_clauses = tuple(clause.text for clause in item.clauses)
+    if item.ruling and columns["case_id"] != item.case_id:
         raise DomainError("agenda.has_ruling", field="case_id")
-    if item.ruling and wanted["kind"] is not domain.ItemKind.DECISION:
+    if item.ruling and columns["kind"] is not domain.ItemKind.DECISION:
         raise DomainError("agenda.has_ruling", field="kind")
-    free = item.free_texts if clauses is None else split_att_clauses(clauses)
-    proposal = (*(ruling.clauses if ruling else item.ruling_texts), *free)
-    texts = editing.pair_clauses(free, item.free_texts)
+    free_clauses = item.free_texts if clauses is None else split_att_clauses(clauses)
+    proposal = (*(ruling.clauses if ruling else item.ruling_texts), *free_clauses)
+    texts = editing.pair_clauses(free_clauses, item.free_texts)
     if ruling:
-        wanted["ruling"] = ruling.to_json()
-    saved = editing.save(session, item, wanted, version=version, labels=_LABELS, texts=texts)
+        columns["ruling"] = ruling.to_json()
+    saved = editing.save(session, item, columns, version=version, labels=_LABELS, texts=texts)
     if not saved:
         return item
-    if earlier != proposal:
+    if old_clauses != proposal:
         _write_clauses(session, item, proposal)
-    was = {
-        "before": {name: None if value is None else str(value) for name, value in before.items()},
-        "clauses": list(earlier),
+    audit_details = {
+        "before": {
+            name: None if value is None else str(value) for name, value in old_values.items()
+        },
+        "clauses": list(old_clauses),
         "replaced": saved["replaced"],
     }
     action = "autosaved" if autosaved else "edited"
-    _note_item(session, actor, item, action, f"ändrade ärendet ”{item.heading}”", **was)
-    if before["case_id"] != item.case_id:
-        update_case(session, actor=actor, case_id=before["case_id"])
+    _audit_item(session, actor, item, action, f"ändrade ärendet ”{item.heading}”", **audit_details)
+    if old_values["case_id"] != item.case_id:
+        notify_case_of_agenda_change(session, actor=actor, case_id=old_values["case_id"])
     return item
 
 
 def _write_clauses(session: Session, item: models.AgendaItem, proposal: Sequence[str]) -> None:
     item.clauses = []
     session.flush()  # the old rows leave before the new ones take their places
-    item.clauses = _clauses(proposal)
+    item.clauses = _build_clauses(proposal)
 
 
 def move_item(
     session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int, step: int
 ) -> None:
     """Move an item ``step`` places (-1 up, 1 down); at the end it stays where it is."""
-    order = [item.id for item in item_queries.items(session, meeting.id)]
+    order = [item.id for item in item_queries.list_item_entities(session, meeting.id)]
     if item_id not in order:
         raise DomainError("agenda.item_unknown")
-    order_items(session, actor=actor, meeting=meeting, order=agenda.moved(order, item_id, step))
+    order_items(
+        session, actor=actor, meeting=meeting, order=agenda.move_in_order(order, item_id, step)
+    )
 
 
 def order_items(
@@ -388,14 +439,21 @@ def order_items(
     Raises:
         DomainError: ``agenda.order_unknown`` unless ``order`` names every item exactly once.
     """
-    open_agenda(session, actor, meeting)
-    present = [item.id for item in item_queries.items(session, meeting.id)]
-    if sorted(order) != sorted(present):
+    ensure_agenda_open(session, actor, meeting)
+    current_order = [item.id for item in item_queries.list_item_entities(session, meeting.id)]
+    if sorted(order) != sorted(current_order):
         raise DomainError("agenda.order_unknown")
-    if list(order) == present:
+    if list(order) == current_order:
         return
     _write_order(session, meeting, order)
-    _note(session, actor, meeting, "reordered", "ändrade ordningen på dagordningen", order=present)
+    _record_audit(
+        session,
+        actor,
+        meeting,
+        "reordered",
+        "ändrade ordningen på dagordningen",
+        order=current_order,
+    )
 
 
 def _write_order(session: Session, meeting: models.Meeting, order: Sequence[int]) -> None:
@@ -406,18 +464,18 @@ def _write_order(session: Session, meeting: models.Meeting, order: Sequence[int]
             .where(models.AgendaItem.id == item_id, models.AgendaItem.position != position)
             .values(position=position)
         )
-    renumber(session, meeting)
+    renumber_annexes(session, meeting)
 
 
 def remove_item(
     session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int
 ) -> None:
     """Remove an item with its proposal and annexes; its text is kept in the audit log."""
-    item = item_queries.item(session, meeting_id=meeting.id, item_id=item_id)
-    open_agenda(session, actor, meeting)
-    papers = item_queries.papers_of(session, item)
-    matters = queries.matters_of_item(session, item.id)
-    _note(
+    item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
+    ensure_agenda_open(session, actor, meeting)
+    annexes = item_queries.list_item_annexes(session, item)
+    matters = queries.list_matters_of_item(session, item.id)
+    _record_audit(
         session,
         actor,
         meeting,
@@ -425,20 +483,22 @@ def remove_item(
         f"tog bort ärendet ”{item.heading}”",
         **{name: getattr(item, name) for name in (*_FIELDS, "marked_up", "standing")},
         background_blocks=item.background_blocks,
-        more=asdict(details_of(item)),
+        more=asdict(get_item_details(item)),
         item_id=item.id,
-        order=[one.id for one in item_queries.items(session, meeting.id)],
+        order=[
+            other_item.id for other_item in item_queries.list_item_entities(session, meeting.id)
+        ],
         clauses=[clause.text for clause in item.clauses],
         ruling=item.ruling,
-        annexes=[paper.title for paper in papers],
+        annexes=[annex.title for annex in annexes],
         matters=[matter.id for matter in matters],
-        papers=[[paper.title, paper.file_version_id, paper.secrecy] for paper in papers],
+        papers=[[annex.title, annex.file_version_id, annex.secrecy] for annex in annexes],
     )
-    for paper in papers:
-        session.delete(paper)
-    wait_again(session, matters)
+    for annex in annexes:
+        session.delete(annex)
+    requeue_matters(session, matters)
     session.execute(delete(models.ItemAuthor).where(models.ItemAuthor.agenda_item_id == item.id))
-    earlier = item.case_id
+    case_id = item.case_id
     session.delete(item)
-    renumber(session, meeting)
-    update_case(session, actor=actor, case_id=earlier)
+    renumber_annexes(session, meeting)
+    notify_case_of_agenda_change(session, actor=actor, case_id=case_id)

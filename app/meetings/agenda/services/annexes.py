@@ -11,9 +11,13 @@ from app.kernel.database import audit_log
 from app.meetings.agenda import queries
 from app.meetings.agenda.models import Annex, Meeting
 from app.meetings.agenda.queries import agenda
-from app.meetings.agenda.services.agenda import next_number, open_agenda, renumber
+from app.meetings.agenda.services.agenda import (
+    ensure_agenda_open,
+    next_annex_number,
+    renumber_annexes,
+)
 
-_note = audit_log.Recorder("agenda")
+_record_audit = audit_log.Recorder("agenda")
 
 
 def add_annex(
@@ -33,36 +37,36 @@ def add_annex(
         DomainError: on ``file`` when the file is not what it says, ``meeting.agenda_closed``.
         NotFound: when the item is not on this meeting's agenda.
     """
-    open_agenda(session, actor, meeting)
+    ensure_agenda_open(session, actor, meeting)
     if item_id is not None:
-        agenda.item(session, meeting_id=meeting.id, item_id=item_id)
+        agenda.get_item(session, meeting_id=meeting.id, item_id=item_id)
     media_type = files.validate_upload(filename, content)
-    named = choose_annex_title(title, filename)
+    annex_title = choose_annex_title(title, filename)
     version = files.store(
         session,
         actor=actor,
         kind="bilaga",
-        title=named,
+        title=annex_title,
         filename=filename,
         media_type=media_type,
         content=content,
     )
-    made = Annex(title=named, file_version_id=version.id, secrecy=secrecy.strip())
-    return _add(session, actor, meeting, item_id, made)
+    annex = Annex(title=annex_title, file_version_id=version.id, secrecy=secrecy.strip())
+    return _insert_annex(session, actor, meeting, item_id, annex)
 
 
-def _add(
+def _insert_annex(
     session: Session, actor: Actor | None, meeting: Meeting, item_id: int | None, annex: Annex
 ) -> Annex:
     annex.meeting_id, annex.agenda_item_id = meeting.id, item_id
-    annex.number = next_number(session, meeting)
+    annex.number = next_annex_number(session, meeting)
     session.add(annex)
-    renumber(session, meeting)
-    _log(session, actor, meeting, annex, "annex_added", "lade till")
+    renumber_annexes(session, meeting)
+    _audit_annex(session, actor, meeting, annex, "annex_added", "lade till")
     return annex
 
 
-def add_stored(
+def attach_stored_files(
     session: Session,
     *,
     actor: Actor | None,
@@ -78,14 +82,16 @@ def add_stored(
         DomainError: ``meeting.agenda_closed``.
     """
     for title, version_id, secrecy in papers:
-        open_agenda(session, actor, meeting)
-        found = queries.annex_of_document(session, item_id=item_id, file_version_id=version_id)
-        if found is None:
-            made = Annex(title=title, file_version_id=version_id, secrecy=secrecy)
-            _add(session, actor, meeting, item_id, made)
-        elif found.file_version_id != version_id:
-            found.file_version_id = version_id
-            _log(session, actor, meeting, found, "annex_renewed", "bytte ut")
+        ensure_agenda_open(session, actor, meeting)
+        existing_annex = queries.find_annex_of_document(
+            session, item_id=item_id, file_version_id=version_id
+        )
+        if existing_annex is None:
+            annex = Annex(title=title, file_version_id=version_id, secrecy=secrecy)
+            _insert_annex(session, actor, meeting, item_id, annex)
+        elif existing_annex.file_version_id != version_id:
+            existing_annex.file_version_id = version_id
+            _audit_annex(session, actor, meeting, existing_annex, "annex_renewed", "bytte ut")
 
 
 def edit_annex(
@@ -101,31 +107,31 @@ def edit_annex(
 
     An empty title changes nothing; an empty provision takes the mark away.
     """
-    open_agenda(session, actor, meeting)
-    annex = agenda.annex(session, meeting_id=meeting.id, number=number)
+    ensure_agenda_open(session, actor, meeting)
+    annex = agenda.get_annex(session, meeting_id=meeting.id, number=number)
     if strip_annex_number(title) not in {"", annex.title}:
         annex.title = strip_annex_number(title)
-        _log(session, actor, meeting, annex, "annex_renamed", "döpte om")
+        _audit_annex(session, actor, meeting, annex, "annex_renamed", "döpte om")
     if secrecy.strip() != annex.secrecy:
         annex.secrecy = secrecy.strip()
-        did = "sekretessmarkerade" if annex.secrecy else "tog bort sekretessmarkeringen på"
-        _log(session, actor, meeting, annex, "annex_marked", did)
+        verb = "sekretessmarkerade" if annex.secrecy else "tog bort sekretessmarkeringen på"
+        _audit_annex(session, actor, meeting, annex, "annex_marked", verb)
 
 
 def remove_annex(session: Session, *, actor: Actor | None, meeting: Meeting, number: int) -> None:
     """Remove an annex from the meeting; its file is kept only if it has been sent."""
-    open_agenda(session, actor, meeting)
-    annex = agenda.annex(session, meeting_id=meeting.id, number=number)
+    ensure_agenda_open(session, actor, meeting)
+    annex = agenda.get_annex(session, meeting_id=meeting.id, number=number)
     session.delete(annex)
-    renumber(session, meeting)
-    _log(session, actor, meeting, annex, "annex_removed", "tog bort")
+    renumber_annexes(session, meeting)
+    _audit_annex(session, actor, meeting, annex, "annex_removed", "tog bort")
     files.files_detached(session, actor, [annex.file_version_id])
 
 
-def _log(
+def _audit_annex(
     session: Session, actor: Actor | None, meeting: Meeting, annex: Annex, action: str, verb: str
 ) -> None:
     """Log an annex change by number, since its title may have to be erased (ADR 58)."""
     file_id = annex.file_version_id
     sentence = f"{verb} bilaga {annex.number} (fil {file_id})"
-    _note(session, actor, meeting, action, sentence, file_version_id=file_id)
+    _record_audit(session, actor, meeting, action, sentence, file_version_id=file_id)

@@ -20,7 +20,7 @@ from app.kernel.core.hooks import Hook
 from app.kernel.core.settings import absolute_url
 from app.kernel.database import audit_log
 from app.meetings.agenda import notifications, queries
-from app.meetings.agenda.domain.by_link import LARGEST_PACKET
+from app.meetings.agenda.domain.by_link import MAX_PACKET_BYTES
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import agenda, by_link
 from app.meetings.agenda.services import tokens
@@ -33,32 +33,34 @@ PATH = "/handlingar/{meeting_id}/{token}"
 packet_wanted: Hook[[Session, Actor | None, Meeting], None] = Hook()
 """Called when letters wait for the meeting's packet, which is then given to :func:`attach`."""
 
-_note = audit_log.Recorder("meeting")
+_record_audit = audit_log.Recorder("meeting")
 
 
-def key_for(meeting: Meeting, person_id: int) -> str:
+def build_link_key(meeting: Meeting, person_id: int) -> str:
     return tokens.sign(f"papers:{meeting.calendar_uid}:{person_id}")
 
 
-def links(session: Session, meeting: Meeting) -> dict[int, str]:
+def map_personal_links(session: Session, meeting: Meeting) -> dict[int, str]:
     """Return each reader's link to the papers by person id; stable per meeting and address."""
     return {
-        person_id: _link(session, meeting, person_id)
-        for person_id in by_link.readers(session, meeting)
+        person_id: _build_personal_link(session, meeting, person_id)
+        for person_id in by_link.list_link_reader_ids(session, meeting)
     }
 
 
-def _link(session: Session, meeting: Meeting, person_id: int) -> str:
+def _build_personal_link(session: Session, meeting: Meeting, person_id: int) -> str:
     email = accounts.get_person_entity(session, person_id).email
-    token = tokens.seal(key_for(meeting, person_id), email)
+    token = tokens.seal(build_link_key(meeting, person_id), email)
     return absolute_url(PATH.format(meeting_id=meeting.id, token=token))
 
 
-def own_link(session: Session, meeting: Meeting, actor: Actor) -> str | None:
+def find_own_link(session: Session, meeting: Meeting, actor: Actor) -> str | None:
     """Return a logged-in user's personal link, which works even if links are turned off."""
-    has_papers = queries.last_document(session, meeting.id) is not None
-    is_entitled = has_papers and actor.person_id in by_link.entitled(session, meeting)
-    return _link(session, meeting, actor.person_id) if is_entitled else None
+    has_papers = queries.find_last_summons_with_document(session, meeting.id) is not None
+    is_entitled = has_papers and actor.person_id in by_link.list_entitled_person_ids(
+        session, meeting
+    )
+    return _build_personal_link(session, meeting, actor.person_id) if is_entitled else None
 
 
 def turn_on_links(session: Session, *, actor: Actor | None) -> None:
@@ -66,48 +68,58 @@ def turn_on_links(session: Session, *, actor: Actor | None) -> None:
     change_settings(session, actor=actor, charter=charter)
 
 
-def reader(session: Session, meeting: Meeting, token: str, actor: Actor | None) -> int | None:
+def find_link_owner_id(
+    session: Session, meeting: Meeting, token: str, actor: Actor | None
+) -> int | None:
     """Return the id of the person that a link token belongs to, or None if it is invalid."""
-    person_ids = by_link.readers(session, meeting)
+    person_ids = by_link.list_link_reader_ids(session, meeting)
     if actor is not None:
-        person_ids |= {actor.person_id} & by_link.entitled(session, meeting)
+        person_ids |= {actor.person_id} & by_link.list_entitled_person_ids(session, meeting)
     key = tokens.get_key(token).encode()
     for person_id in person_ids:
-        if hmac.compare_digest(key_for(meeting, person_id).encode(), key):
-            fits = tokens.fits_address(session, token, meeting_id=meeting.id, person_id=person_id)
+        if hmac.compare_digest(build_link_key(meeting, person_id).encode(), key):
+            fits = tokens.matches_current_address(
+                session, token, meeting_id=meeting.id, person_id=person_id
+            )
             return person_id if fits else None
     return None
 
 
-def obstacle(session: Session, meeting: Meeting, context: Mapping[str, Any]) -> DomainError | None:
+def find_packet_obstacle(
+    session: Session, meeting: Meeting, context: Mapping[str, Any]
+) -> DomainError | None:
     """Return why the packet cannot go with a summons that is about to be sent, or None."""
-    if by_link.withheld(session, meeting, context):
+    if by_link.compute_withheld(session, meeting, context):
         return DomainError("summons.packet_secret")
-    size = sum(one.size for one in agenda.annexes(session, meeting.id))
-    if size > LARGEST_PACKET:
+    size = sum(annex.size for annex in agenda.list_annexes(session, meeting.id))
+    if size > MAX_PACKET_BYTES:
         return DomainError("summons.packet_large", size=format_size(size))
     return None
 
 
 def attach(session: Session, meeting: Meeting, packet: FileVersion) -> None:
     """Release the waiting e-mails, with the packet unless it is too large or may be secret."""
-    sent = queries.last_document(session, meeting.id)
-    if sent is None or by_link.withheld(session, meeting, sent.data):
-        let_go(session, meeting, "något i handlingarna behöver prövas först")
-    elif packet.size > LARGEST_PACKET:
-        let_go(session, meeting, f"det blev {format_size(packet.size)} och gränsen är 10 MB")
+    summons = queries.find_last_summons_with_document(session, meeting.id)
+    if summons is None or by_link.compute_withheld(session, meeting, summons.data):
+        send_without_packet(session, meeting, "något i handlingarna behöver prövas först")
+    elif packet.size > MAX_PACKET_BYTES:
+        send_without_packet(
+            session, meeting, f"det blev {format_size(packet.size)} och gränsen är 10 MB"
+        )
     else:
-        for letter in by_link.waiting_for_packet(session, meeting.id):
-            notifications.attach_packet(letter, packet)
-            letter.next_try_at = clock.now()
-        _note(session, None, meeting, "packet_attached", "bifogade handlingspaketet till kallelsen")
+        for email in by_link.lock_emails_waiting_for_packet(session, meeting.id):
+            notifications.attach_packet(email, packet)
+            email.next_try_at = clock.now()
+        _record_audit(
+            session, None, meeting, "packet_attached", "bifogade handlingspaketet till kallelsen"
+        )
 
 
-def let_go(session: Session, meeting: Meeting, why: str) -> None:
+def send_without_packet(session: Session, meeting: Meeting, reason: str) -> None:
     """Release the e-mails that wait for the packet, without it."""
-    letters = by_link.waiting_for_packet(session, meeting.id)
-    for letter in letters:
-        letter.next_try_at = clock.now()
-    if letters:
-        sentence = f"skickade kallelsen utan handlingspaketet, eftersom {why}"
-        _note(session, None, meeting, "packet_left_out", sentence)
+    emails = by_link.lock_emails_waiting_for_packet(session, meeting.id)
+    for email in emails:
+        email.next_try_at = clock.now()
+    if emails:
+        sentence = f"skickade kallelsen utan handlingspaketet, eftersom {reason}"
+        _record_audit(session, None, meeting, "packet_left_out", sentence)

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation_queries
 from app.kernel.core.actor import Actor
 from app.meetings.agenda import queries
-from app.meetings.agenda.domain.agenda import clean_heading
+from app.meetings.agenda.domain.agenda import strip_heading_number
 from app.meetings.agenda.models import AgendaItem, Meeting
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda
@@ -37,33 +37,41 @@ def add_headings(
         DomainError: ``meeting.agenda_closed``.
     """
     queries.lock_meeting(session, meeting.id)
-    agenda.open_agenda(session, actor, meeting)
-    present = [item.heading for item in item_queries.items(session, meeting.id)]
-    fixed = organisation_queries.get_charter(session).fixed_items.casefold().splitlines()
-    taken = {heading.casefold() for heading in present} & {*map(str.strip, fixed)}
-    cleaned = [clean_heading(heading) for heading in headings]
-    new = [heading for heading in cleaned if heading.casefold() not in taken]
-    above = present[: agenda.find_new_position(session, present, subordinate=subordinate)]
-    if above[-len(new) :] == new:
+    agenda.ensure_agenda_open(session, actor, meeting)
+    current_headings = [
+        item.heading for item in item_queries.list_item_entities(session, meeting.id)
+    ]
+    fixed_headings = organisation_queries.get_charter(session).fixed_items.casefold().splitlines()
+    existing_fixed = {heading.casefold() for heading in current_headings} & {
+        *map(str.strip, fixed_headings)
+    }
+    cleaned = [strip_heading_number(heading) for heading in headings]
+    new_headings = [heading for heading in cleaned if heading.casefold() not in existing_fixed]
+    headings_above = current_headings[
+        : agenda.find_new_position(session, current_headings, subordinate=subordinate)
+    ]
+    if headings_above[-len(new_headings) :] == new_headings:
         return AddedHeadings([], cleaned)
     items = [
         agenda.add_item(
             session, actor=actor, meeting=meeting, heading=heading, subordinate=subordinate
         )
-        for heading in new
+        for heading in new_headings
     ]
-    return AddedHeadings(items, [heading for heading in cleaned if heading not in new])
+    return AddedHeadings(items, [heading for heading in cleaned if heading not in new_headings])
 
 
-def remove_items(
+def remove_empty_items(
     session: Session, *, actor: Actor | None, meeting: Meeting, item_ids: Collection[int]
 ) -> list[str]:
     """Remove the given items that have only a heading; return the other items' headings."""
     queries.lock_meeting(session, meeting.id)
-    present = [item for item in item_queries.items(session, meeting.id) if item.id in item_ids]
+    items = [
+        item for item in item_queries.list_item_entities(session, meeting.id) if item.id in item_ids
+    ]
     with_annexes = {annex.agenda_item_id for annex in meeting.annexes}
-    written = [i for i in present if i.background or i.clauses or i.id in with_annexes]
-    for item in present:
-        if item not in written:
+    items_with_content = [i for i in items if i.background or i.clauses or i.id in with_annexes]
+    for item in items:
+        if item not in items_with_content:
             agenda.remove_item(session, actor=actor, meeting=meeting, item_id=item.id)
-    return [item.heading for item in written]
+    return [item.heading for item in items_with_content]

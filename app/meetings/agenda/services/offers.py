@@ -11,7 +11,7 @@ from app.meetings.agenda import queries
 from app.meetings.agenda.domain import AnnexOffer
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import ItemRow, agenda
-from app.meetings.agenda.services.annexes import add_stored
+from app.meetings.agenda.services.annexes import attach_stored_files
 
 annex_offers: Hook[[Session, Meeting, Sequence[ItemRow]], list[AnnexOffer]] = Hook()
 """Answers with the documents that suit the meeting's items, attached already or not."""
@@ -35,10 +35,14 @@ def accept_offer(session: Session, *, actor: Actor | None, meeting: Meeting, key
         DomainError: ``agenda.offer_gone``, ``meeting.agenda_closed``.
     """
     queries.lock_meeting(session, meeting.id)
-    items = agenda.agenda(session, meeting.id, agenda.annexes(session, meeting.id))
-    offers = {offer.key: offer for own in annex_offers(session, meeting, items) for offer in own}
+    items = agenda.load_agenda(session, meeting.id, agenda.list_annexes(session, meeting.id))
+    offers = {
+        offer.key: offer
+        for package_offers in annex_offers(session, meeting, items)
+        for offer in package_offers
+    }
     if key not in offers:
         raise DomainError("agenda.offer_gone")
     offer = offers[key]
     papers = [(offer.title, offer.file_version_id, offer.secrecy)]
-    add_stored(session, actor=actor, meeting=meeting, item_id=offer.item_id, papers=papers)
+    attach_stored_files(session, actor=actor, meeting=meeting, item_id=offer.item_id, papers=papers)

@@ -20,8 +20,8 @@ from app.meetings.agenda.domain import MeetingEvent, MeetingFacts, SummonsKind
 from app.meetings.agenda.domain.outside import OutsideSending
 from app.meetings.agenda.models import Meeting, Summons, SummonsRecipient
 from app.meetings.agenda.queries import agenda, sending
-from app.meetings.agenda.services.agenda import begin_agenda, step
-from app.meetings.agenda.services.summoning import keep_numbers, summons_sent
+from app.meetings.agenda.services.agenda import begin_agenda, transition_meeting
+from app.meetings.agenda.services.summoning import freeze_item_numbers, summons_sent
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -43,20 +43,20 @@ def record_outside_summons(
         DomainError: on ``sent_on``; ``summons.nothing_changed``; what the state machine refuses.
     """
     queries.lock_meeting(session, meeting.id)
-    newest = sending.last_summons(session, meeting.id)
+    newest = sending.find_last_summons(session, meeting.id)
     if newest is not None and newest.version > after_version:
         return newest
-    _check_day(meeting, outside, newest)
-    previous = queries.last_document(session, meeting.id)
-    context = documents.summons_context(session, meeting, previous)
+    _validate_sent_on(meeting, outside, newest)
+    previous = queries.find_last_summons_with_document(session, meeting.id)
+    context = documents.build_summons_context(session, meeting, previous)
     if previous and not context["andringar"]:
         raise DomainError("summons.nothing_changed")
     context["datum"] = outside.sent_on.isoformat()
     if previous:
         context["reviderad"] = f"Reviderad {outside.sent_on.isoformat()}"
     begin_agenda(session, actor=actor, meeting=meeting)
-    everybody = sending.convened(session, meeting).everybody
-    step(
+    everybody = sending.load_convened(session, meeting).everybody
+    transition_meeting(
         session,
         actor=actor,
         meeting=meeting,
@@ -73,8 +73,8 @@ def record_outside_summons(
         title=f"Kallelse {meeting.day.text}",
         after=previous.file_version if previous else None,
     )
-    keep_numbers(session, context)
-    summons = _store(session, actor, meeting, outside, newest, file)
+    freeze_item_numbers(session, context)
+    summons = _store_outside_summons(session, actor, meeting, outside, newest, file)
     summons_sent(session, actor, meeting)
     return summons
 
@@ -83,19 +83,19 @@ def record_past_summons(
     session: Session, *, actor: Actor | None, meeting: Meeting, outside: OutsideSending
 ) -> None:
     """Record the summons to a past meeting; Klubba cannot know its text, so it has no file."""
-    newest = sending.last_summons(session, meeting.id)
-    _check_day(meeting, outside, newest)
-    _store(session, actor, meeting, outside, newest, None)
+    newest = sending.find_last_summons(session, meeting.id)
+    _validate_sent_on(meeting, outside, newest)
+    _store_outside_summons(session, actor, meeting, outside, newest, None)
     sentence = f"registrerade att kallelsen skickades {outside.text}"
     audit_log.Recorder("meeting")(session, actor, meeting, "summoned_outside", sentence)
 
 
-def _check_day(meeting: Meeting, outside: OutsideSending, newest: Summons | None) -> None:
+def _validate_sent_on(meeting: Meeting, outside: OutsideSending, newest: Summons | None) -> None:
     previous_on = (newest.outside_on or clock.local_date(newest.sent_at)) if newest else None
     outside.check(held_on=meeting.held_on, today=clock.today(), previous_on=previous_on)
 
 
-def _store(
+def _store_outside_summons(
     session: Session,
     actor: Actor | None,
     meeting: Meeting,
@@ -103,7 +103,7 @@ def _store(
     newest: Summons | None,
     file: FileVersion | None,
 ) -> Summons:
-    days = organisation_queries.get_charter(session).summons_days
+    summons_days = organisation_queries.get_charter(session).summons_days
     summons = Summons(
         meeting_id=meeting.id,
         version=newest.version + 1 if newest else 1,
@@ -111,12 +111,12 @@ def _store(
         sent_at=clock.now(),
         sent_by=actor.name if actor else audit_log.SYSTEM_NAME,
         file_version_id=file.id if file else None,
-        late=domain.summons_is_late(meeting.held_on, outside.sent_on, days),
+        late=domain.is_summons_late(meeting.held_on, outside.sent_on, summons_days),
         outside_on=outside.sent_on,
         outside_method=outside.method,
         recipients=[
             SummonsRecipient(person_id=person.person_id, name=person.name, email="")
-            for person in sending.convened(session, meeting).everybody
+            for person in sending.load_convened(session, meeting).everybody
         ],
     )
     session.add(summons)
@@ -130,7 +130,7 @@ def _store(
     file_ids: list[int] = []
     if file:
         content += ". Filerna visar dagordningen i Klubba vid registreringen"
-        annexes = agenda.annexes(session, meeting.id)
+        annexes = agenda.list_annexes(session, meeting.id)
         file_ids = [file.id, *(annex.file_version_id for annex in annexes)]
     register.register_record(
         session,

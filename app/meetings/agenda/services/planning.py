@@ -20,17 +20,17 @@ from app.meetings.agenda import domain, queries
 from app.meetings.agenda.domain import Hours, InviteePart, MeetingEvent, MeetingState
 from app.meetings.agenda.models import Invitee, Meeting, WaitingMatter
 from app.meetings.agenda.queries import agenda, sending
-from app.meetings.agenda.queries.replies import reply_rows
+from app.meetings.agenda.queries.replies import list_reply_entities
 from app.meetings.agenda.services.agenda import (
     add_standing_items,
-    following,
-    may_return,
+    can_restore_ruling_item,
+    notify_case_of_agenda_change,
     remove_item,
-    step,
-    update_case,
+    syncing_previous_minutes,
+    transition_meeting,
 )
 
-_note = audit_log.Recorder("meeting")
+_record_audit = audit_log.Recorder("meeting")
 
 
 class MeetingValues(TypedDict, total=False):
@@ -54,10 +54,10 @@ def create_meeting(
     Raises:
         DomainError: on ``held_on``, ``ends_at``, ``ends_on``, ``place`` or ``digital_link``.
     """
-    wanted = _checked(session, body_id, values)
+    columns = _validate_meeting_values(session, body_id, values)
     body = organisation_queries.get_body(session, body_id)
-    day = queries.free_occasion(session, body, values["held_on"])
-    heading = _case_heading(body.name, day)
+    day = queries.allocate_meeting_date(session, body, values["held_on"])
+    heading = _format_case_heading(body.name, day)
     case = register.open_case(session, actor=actor, heading=heading)
     meeting = Meeting(
         body_id=body_id,
@@ -65,35 +65,35 @@ def create_meeting(
         day=day,
         state=MeetingState.PLANNED,
         calendar_uid=f"{uuid.uuid4()}@klubba",
-        **wanted,
+        **columns,
     )
-    with following(session, actor=actor, body_id=body_id):
+    with syncing_previous_minutes(session, actor=actor, body_id=body_id):
         session.add(meeting)
         try:
             session.flush()
         except IntegrityError as error:  # somebody else planned the same day at the same moment
             raise DomainError("meeting.same_day", field="held_on") from error
-        _call_the_office(session, meeting)
+        _invite_office(session, meeting)
         add_standing_items(session, meeting)
-    _note(session, actor, meeting, "created", f"planerade sammanträdet {day.text}")
+    _record_audit(session, actor, meeting, "created", f"planerade sammanträdet {day.text}")
     return meeting
 
 
-def _case_heading(body_name: str, day: MeetingDate) -> str:
+def _format_case_heading(body_name: str, day: MeetingDate) -> str:
     """Return what the meeting's case is called: "Styrelsens sammanträde 2017-02-24"."""
     return f"{format_genitive(body_name)} sammanträde {day.text}"
 
 
-def _checked(
+def _validate_meeting_values(
     session: Session, body_id: int, values: MeetingValues, own_id: int | None = None
 ) -> dict[str, Any]:
     """Validate a meeting's input and return it as cleaned column values; raises DomainError."""
     held_on, starts_at, ends_at = values["held_on"], values["starts_at"], values["ends_at"]
     hours = Hours.of(held_on, starts_at, ends_at, values.get("ends_on"))
-    domain.check_link(values.get("digital_link", ""))
+    domain.validate_digital_link(values.get("digital_link", ""))
     if not values["place"].strip():
         raise DomainError("meeting.no_place", field="place")
-    check_free(session, body_id=body_id, hours=hours, own_id=own_id)
+    require_no_overlap(session, body_id=body_id, hours=hours, own_id=own_id)
     return {
         "digital_link": "",
         "convener_id": None,
@@ -104,15 +104,17 @@ def _checked(
     }
 
 
-def check_free(session: Session, *, body_id: int, hours: Hours, own_id: int | None = None) -> None:
+def require_no_overlap(
+    session: Session, *, body_id: int, hours: Hours, own_id: int | None = None
+) -> None:
     """Raise DomainError on ``held_on`` if the body has another meeting at these hours."""
-    for other in queries.meetings_that_day(session, body_id=body_id, day=hours.held_on):
-        off = other.state is MeetingState.CANCELLED or other.id == own_id
-        if not off and hours.overlaps(other.hours):
+    for other in queries.list_meetings_on_day(session, body_id=body_id, day=hours.held_on):
+        is_ignored = other.state is MeetingState.CANCELLED or other.id == own_id
+        if not is_ignored and hours.overlaps(other.hours):
             raise DomainError("meeting.same_day", field="held_on")
 
 
-def _call_the_office(session: Session, meeting: Meeting) -> None:
+def _invite_office(session: Session, meeting: Meeting) -> None:
     """Invite the director, and let the administrators have the summons for information."""
     parts: dict[int, InviteePart] = {}
     for seat in organisation_queries.list_office_seats(session, meeting.held_on):
@@ -122,7 +124,7 @@ def _call_the_office(session: Session, meeting: Meeting) -> None:
 
 
 # Each field's label on the edit conflict page, and its name in the audit log.
-_NAMES = {
+_FIELD_NAMES = {
     "held_on": ("Datum", "dagen"),
     "starts_at": ("Börjar", "starttiden"),
     "ends_at": ("Slutar", "sluttiden"),
@@ -132,7 +134,7 @@ _NAMES = {
     "digital_link": ("Länk", "länken"),
     "convener_id": ("", "sammankallande"),
 }
-_LABELS = {name: label for name, (label, _) in _NAMES.items() if label}
+_LABELS = {name: label for name, (label, _) in _FIELD_NAMES.items() if label}
 
 
 def edit_meeting(
@@ -151,47 +153,55 @@ def edit_meeting(
     """
     if meeting.state not in domain.AGENDA_OPEN:
         raise DomainError("meeting.started")
-    ends_on, later = values.get("ends_on"), values["held_on"] - meeting.held_on
+    ends_on, moved_by = values.get("ends_on"), values["held_on"] - meeting.held_on
     if ends_on is not None and ends_on == meeting.ends_on:
-        values["ends_on"] = ends_on + later  # a moved meeting keeps its length
-    wanted = _checked(session, meeting.body_id, values, meeting.id)
-    changed = {name: one for name, one in wanted.items() if one != getattr(meeting, name)}
+        values["ends_on"] = ends_on + moved_by  # a moved meeting keeps its length
+    columns = _validate_meeting_values(session, meeting.body_id, values, meeting.id)
+    changed = {
+        name: new_value
+        for name, new_value in columns.items()
+        if new_value != getattr(meeting, name)
+    }
     if not changed:
         return meeting
-    noted: dict[str, object] = {
+    audit_details: dict[str, object] = {
         "after": {name: editing.format_value(changed[name]) for name in changed}
     }
-    if later:
-        told = domain.agenda_is_shared(meeting.state, meeting.calendar_sequence)
-        noted |= {"address": meeting.day.slug, "told": told}
-    with following(session, actor=actor, body_id=meeting.body_id):
-        noted |= editing.save(session, meeting, changed, version=version, labels=_LABELS) or {}
-        if later:
-            day = queries.free_occasion(session, meeting.body, meeting.held_on, meeting.id)
+    if moved_by:
+        is_shared = domain.is_agenda_shared(meeting.state, meeting.calendar_sequence)
+        audit_details |= {"address": meeting.day.slug, "told": is_shared}
+    with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
+        audit_details |= (
+            editing.save(session, meeting, changed, version=version, labels=_LABELS) or {}
+        )
+        if moved_by:
+            day = queries.allocate_meeting_date(session, meeting.body, meeting.held_on, meeting.id)
             _rename_case(session, actor, meeting, day)
             meeting.day = day
         # subscribed calendars update before any e-mail
         if meeting.state is MeetingState.SUMMONED:
             meeting.calendar_sequence += 1
-    if later:
-        for case_id in agenda.cases_on_agenda(session, meeting.id):
-            update_case(session, actor=actor, case_id=case_id)
-    what = join_words([word for name, (_, word) in _NAMES.items() if name in changed])
-    _note(session, actor, meeting, "edited", f"ändrade {what}", **noted)
+    if moved_by:
+        for case_id in agenda.list_case_ids_on_agenda(session, meeting.id):
+            notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
+    changed_fields = join_words(
+        [word for name, (_, word) in _FIELD_NAMES.items() if name in changed]
+    )
+    _record_audit(session, actor, meeting, "edited", f"ändrade {changed_fields}", **audit_details)
     return meeting
 
 
 def _rename_case(session: Session, actor: Actor | None, meeting: Meeting, day: MeetingDate) -> None:
     """Put the meeting's new day in its case's heading, unless somebody has renamed the case."""
     case, name = meeting.case, meeting.body.name
-    if case.heading != _case_heading(name, meeting.day):
+    if case.heading != _format_case_heading(name, meeting.day):
         return
     register.edit_case(
         session,
         actor=actor,
         case_id=case.id,
         version=case.version_id,
-        heading=_case_heading(name, day),
+        heading=_format_case_heading(name, day),
         counterpart=case.counterpart,
         responsible_id=case.responsible_id,
     )
@@ -207,19 +217,19 @@ def set_invitees(
     """Replace the list of invitees from outside the body, each with a column in the summons."""
     if meeting.state not in domain.AGENDA_OPEN:
         raise DomainError("meeting.started")
-    wanted = dict(invited)
-    rows = {row.person_id: row for row in sending.invitee_rows(session, meeting.id)}
-    if {person_id: row.part for person_id, row in rows.items()} == wanted:
+    parts_by_person = dict(invited)
+    rows = {row.person_id: row for row in sending.list_invitee_entities(session, meeting.id)}
+    if {person_id: row.part for person_id, row in rows.items()} == parts_by_person:
         return
     for person_id, row in rows.items():
-        if person_id not in wanted:
+        if person_id not in parts_by_person:
             session.delete(row)
         else:
-            row.part = wanted[person_id]
-    for person_id, part in wanted.items():
+            row.part = parts_by_person[person_id]
+    for person_id, part in parts_by_person.items():
         if person_id not in rows:
             session.add(Invitee(meeting_id=meeting.id, person_id=person_id, part=part))
-    _note(session, actor, meeting, "invitees", "ändrade vilka utanför styrelsen som kallas")
+    _record_audit(session, actor, meeting, "invitees", "ändrade vilka utanför styrelsen som kallas")
 
 
 def reinstate_meeting(session: Session, *, actor: Actor | None, meeting: Meeting) -> list[str]:
@@ -231,49 +241,53 @@ def reinstate_meeting(session: Session, *, actor: Actor | None, meeting: Meeting
         DomainError: when the meeting is not cancelled, or the body meets at that time now.
     """
     queries.lock_meeting(session, meeting.id)
-    check_free(session, body_id=meeting.body_id, hours=meeting.hours, own_id=meeting.id)
-    taken = {
+    require_no_overlap(session, body_id=meeting.body_id, hours=meeting.hours, own_id=meeting.id)
+    moved_item_ids = {
         item.id
-        for item in agenda.items(session, meeting.id)
-        if item.ruling and not may_return(session, item.case_id)
+        for item in agenda.list_item_entities(session, meeting.id)
+        if item.ruling and not can_restore_ruling_item(session, item.case_id)
     }
-    with following(session, actor=actor, body_id=meeting.body_id):
+    with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
         sentence = "ångrade att sammanträdet var inställt"
-        step(session, actor=actor, meeting=meeting, event=MeetingEvent.REINSTATE, sentence=sentence)
+        transition_meeting(
+            session, actor=actor, meeting=meeting, event=MeetingEvent.REINSTATE, sentence=sentence
+        )
     meeting.cancelled_because = ""
-    for reply in reply_rows(session, meeting.id):
+    for reply in list_reply_entities(session, meeting.id):
         reply.answer = reply.answered_at = reply.serves_for_id = None
         reply.comment = reply.answered_by = ""
-    return _take_back(session, actor, meeting, taken)
+    return _reclaim_items(session, actor, meeting, moved_item_ids)
 
 
-def _take_back(
-    session: Session, actor: Actor | None, meeting: Meeting, taken: set[int]
+def _reclaim_items(
+    session: Session, actor: Actor | None, meeting: Meeting, moved_item_ids: set[int]
 ) -> list[str]:
     """Reclaim a reinstated meeting's matters; remove items taken up elsewhere meanwhile."""
-    gone = taken | _matters_elsewhere(session, meeting)
-    elsewhere = [item for item in agenda.items(session, meeting.id) if item.id in gone]
-    headings = [item.heading for item in elsewhere]
-    for item in elsewhere:
+    lost_item_ids = moved_item_ids | _reattach_waiting_matters(session, meeting)
+    lost_items = [
+        item for item in agenda.list_item_entities(session, meeting.id) if item.id in lost_item_ids
+    ]
+    headings = [item.heading for item in lost_items]
+    for item in lost_items:
         remove_item(session, actor=actor, meeting=meeting, item_id=item.id)
-    for case_id in agenda.cases_on_agenda(session, meeting.id):
-        update_case(session, actor=actor, case_id=case_id)
+    for case_id in agenda.list_case_ids_on_agenda(session, meeting.id):
+        notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
     return headings
 
 
-def _matters_elsewhere(session: Session, meeting: Meeting) -> set[int]:
+def _reattach_waiting_matters(session: Session, meeting: Meeting) -> set[int]:
     """Relink matters that still wait to their items; return the ids of items left without."""
-    cancel = f"{domain.MEETING_MACHINE.name}.{MeetingEvent.CANCEL}"
-    cancelled = next(
-        one for one in audit_log.list_entries(session, meeting) if one.action == cancel
+    cancel_action = f"{domain.MEETING_MACHINE.name}.{MeetingEvent.CANCEL}"
+    cancel_entry = next(
+        entry for entry in audit_log.list_entries(session, meeting) if entry.action == cancel_action
     )
-    back, gone = set(), set()
-    for matter_id, item_id in cancelled.details.get("matters", ()):
+    reattached_item_ids, lost_item_ids = set(), set()
+    for matter_id, item_id in cancel_entry.details.get("matters", ()):
         matter = session.get_one(WaitingMatter, matter_id, with_for_update=True)
         if matter.waits:
             matter.agenda_item_id = item_id
-            back.add(item_id)
+            reattached_item_ids.add(item_id)
         else:
-            gone.add(item_id)
+            lost_item_ids.add(item_id)
     session.flush()
-    return gone - back
+    return lost_item_ids - reattached_item_ids

@@ -11,17 +11,17 @@ from app.kernel.database import audit_log
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda import notifications, queries
 from app.meetings.agenda.domain import MeetingState, SummonsKind
-from app.meetings.agenda.domain.journey import finds_in_summons
+from app.meetings.agenda.domain.journey import scan_summons
 from app.meetings.agenda.models import Meeting
 from app.meetings.agenda.queries import sending
 from app.meetings.agenda.queries.addresses import SENT_AGAIN, Addressee, list_addressees
-from app.meetings.agenda.queries.by_link import withheld
+from app.meetings.agenda.queries.by_link import compute_withheld
 from app.meetings.agenda.queries.meetings import Convenee
-from app.meetings.agenda.queries.replies import reply_with
+from app.meetings.agenda.queries.replies import find_reply
 from app.meetings.agenda.queries.sent import is_moved
 from app.meetings.agenda.services import by_link, replying, summoning, tokens
 
-_note = audit_log.Recorder("meeting")
+_record_audit = audit_log.Recorder("meeting")
 
 
 def list_unreached(session: Session, meeting: Meeting) -> list[Convenee]:
@@ -33,11 +33,11 @@ def list_unreached(session: Session, meeting: Meeting) -> list[Convenee]:
         for person_id, addressee in list_addressees(session, meeting.id).items()
         if addressee.present and not _is_reached(session, meeting, person_id, addressee)
     }
-    sent = queries.last_document(session, meeting.id) if person_ids else None
+    sent = queries.find_last_summons_with_document(session, meeting.id) if person_ids else None
     if sent is None or sent.outside or is_moved(meeting, sent):  # a move needs a revision
         return []
     person_ids &= {row.person_id for row in sent.recipients}
-    everybody = sending.convened(session, meeting).everybody
+    everybody = sending.load_convened(session, meeting).everybody
     return [person for person in everybody if person.person_id in person_ids]
 
 
@@ -49,8 +49,8 @@ def _is_reached(session: Session, meeting: Meeting, person_id: int, addressee: A
     # It may have been written for another address, and redirected before it left.
     body = session.get_one(OutboxMessage, addressee.last_message_id).body
     keys = (
-        by_link.key_for(meeting, person_id),
-        replying.token_for(meeting.id, person_id, meeting.held_on),
+        by_link.build_link_key(meeting, person_id),
+        replying.build_reply_key(meeting.id, person_id, meeting.held_on),
     )
     return all(tokens.seal(key, addressee.present) in body for key in keys if key in body)
 
@@ -61,36 +61,36 @@ def resend_summons(
     """Resend the newest summons to the people it has not reached, and return them."""
     queries.lock_meeting(session, meeting.id)
     people = list_unreached(session, meeting)
-    sent = queries.last_document(session, meeting.id)
-    if sent is None or not people:
+    summons = queries.find_last_summons_with_document(session, meeting.id)
+    if summons is None or not people:
         return []
-    closed = bool(
-        screening.list_unapproved_findings(session, finds_in_summons(sent.data))
-        or withheld(session, meeting, sent.data).items
+    needs_login = bool(
+        screening.list_unapproved_findings(session, scan_summons(summons.data))
+        or compute_withheld(session, meeting, summons.data).items
     )
-    letter = replace(
-        summoning.build_letter(session, meeting, SummonsKind.FIRST, link, None),
-        context=sent.data,
-        closed=closed,
-        file=None if closed else sent.file_version,
+    summons_email = replace(
+        summoning.build_summons_email(session, meeting, SummonsKind.FIRST, link, None),
+        context=summons.data,
+        closed=needs_login,
+        file=None if needs_login else summons.file_version,
     )
-    own_links = by_link.links(session, meeting)
-    row_ids = {row.person_id: row.id for row in sent.recipients}
+    own_links = by_link.map_personal_links(session, meeting)
+    row_ids = {row.person_id: row.id for row in summons.recipients}
     for person in people:
         person_id = person.person_id
-        is_asked = reply_with(session, meeting_id=meeting.id, person_id=person_id) is not None
+        is_asked = find_reply(session, meeting_id=meeting.id, person_id=person_id) is not None
         token = replying.seal_token(meeting, person_id, person.email)
         message = notifications.queue_summons(
             session,
             meeting=meeting,
             mailing=replace(
-                letter, link=own_links.get(person_id, link), own_link=person_id in own_links
+                summons_email, link=own_links.get(person_id, link), own_link=person_id in own_links
             ),
             person=person,
-            sent=sent,
-            reply_link=replying.reply_link(token) if is_asked else "",
+            sent=summons,
+            reply_link=replying.build_reply_url(token) if is_asked else "",
         )
         message.subject_type, message.subject_id = SENT_AGAIN, row_ids[person_id]
         sentence = f"skickade kallelsen till den nya adressen för {person.name}"
-        _note(session, actor, meeting, "summons_resent", sentence, email=person.email)
+        _record_audit(session, actor, meeting, "summons_resent", sentence, email=person.email)
     return people

@@ -18,7 +18,7 @@ from app.meetings.agenda.services import agenda, annexes
 from app.meetings.minutes.services import writing
 
 
-def put_back(session: Session, *, actor: Actor, meeting: Meeting, entry_id: int) -> str:
+def restore_removed(session: Session, *, actor: Actor, meeting: Meeting, entry_id: int) -> str:
     """Restore the agenda item or § that an audit entry removed, and return its heading.
 
     Raises:
@@ -26,65 +26,76 @@ def put_back(session: Session, *, actor: Actor, meeting: Meeting, entry_id: int)
         DomainError: the agenda, or the minutes, can no longer be written;
             ``agenda.matter_elsewhere``.
     """
-    rows = item_queries.removed(session, meeting.id)
-    found = db.or_404(next((row for row in rows if row.id == entry_id), None))
-    case_id = found.details.get("case_id")
-    if found.details.get("ruling") and not agenda.may_return(session, case_id):
+    entries = item_queries.list_removal_entries(session, meeting.id)
+    entry = db.or_404(next((row for row in entries if row.id == entry_id), None))
+    case_id = entry.details.get("case_id")
+    if entry.details.get("ruling") and not agenda.can_restore_ruling_item(session, case_id):
         raise DomainError("agenda.matter_elsewhere")
-    if found.action == item_queries.ITEM_REMOVED:
-        _put_back_item(session, actor, meeting, found)
+    if entry.action == item_queries.ITEM_REMOVED:
+        _restore_item(session, actor, meeting, entry)
     else:
-        writing.put_back_paragraph(session, actor, meeting, found)
-    agenda.update_case(session, actor=actor, case_id=case_id)
-    heading = item_queries.heading_of(found)
+        writing.restore_paragraph(session, actor, meeting, entry)
+    agenda.notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
+    heading = item_queries.get_removed_heading(entry)
     sentence = f"lade tillbaka ”{heading}”"
-    audit_log.Recorder("meeting")(session, actor, meeting, "put_back", sentence, entry=found.id)
+    audit_log.Recorder("meeting")(session, actor, meeting, "put_back", sentence, entry=entry.id)
     return heading
 
 
-def _put_back_item(session: Session, actor: Actor, meeting: Meeting, entry: AuditEntry) -> None:
-    kept = entry.details
-    ruling = MatterRuling.from_json(kept.get("ruling"))
+def _restore_item(session: Session, actor: Actor, meeting: Meeting, entry: AuditEntry) -> None:
+    details = entry.details
+    ruling = MatterRuling.from_json(details.get("ruling"))
     item = agenda.add_item(
         session,
         actor=actor,
         meeting=meeting,
-        heading=item_queries.heading_of(entry),
-        kind=ItemKind(kept.get("kind", ItemKind.DECISION)),
+        heading=item_queries.get_removed_heading(entry),
+        kind=ItemKind(details.get("kind", ItemKind.DECISION)),
         background=AgendaItem.background.read(
-            kept.get("background"),
-            kept.get("background_blocks"),
-            marked=bool(kept.get("marked_up")),
+            details.get("background"),
+            details.get("background_blocks"),
+            marked=bool(details.get("marked_up")),
         ),
-        presenter=kept.get("presenter", ""),
-        clauses=kept.get("clauses", ())[len(ruling.clauses) if ruling else 0 :],
+        presenter=details.get("presenter", ""),
+        clauses=details.get("clauses", ())[len(ruling.clauses) if ruling else 0 :],
         ruling=ruling,
-        case_id=kept.get("case_id"),
-        standing=StandingPart(kept.get("standing", StandingPart.NONE)),
-        subordinate=kept.get("subordinate", False),
-        details=ItemDetails(**kept.get("more", {})),
-        former_id=kept.get("item_id"),
+        case_id=details.get("case_id"),
+        standing=StandingPart(details.get("standing", StandingPart.NONE)),
+        subordinate=details.get("subordinate", False),
+        details=ItemDetails(**details.get("more", {})),
+        former_id=details.get("item_id"),
     )
-    for matter_id in kept.get("matters", ()):
+    for matter_id in details.get("matters", ()):
         matter = session.get(WaitingMatter, matter_id)
         if matter is not None and matter.waits:
             matter.agenda_item_id = item.id
-    papers = kept.get("papers", ())
-    annexes.add_stored(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
-    if "order" in kept:
-        order = [one.id for one in item_queries.items(session, meeting.id) if one is not item]
-        above = kept["order"][: kept["order"].index(kept["item_id"])]
-        order.insert(max((order.index(n) + 1 for n in above if n in order), default=0), item.id)
+    papers = details.get("papers", ())
+    annexes.attach_stored_files(
+        session, actor=actor, meeting=meeting, item_id=item.id, papers=papers
+    )
+    if "order" in details:
+        order = [
+            other_item.id
+            for other_item in item_queries.list_item_entities(session, meeting.id)
+            if other_item is not item
+        ]
+        ids_above = details["order"][: details["order"].index(details["item_id"])]
+        order.insert(max((order.index(n) + 1 for n in ids_above if n in order), default=0), item.id)
         agenda.order_items(session, actor=actor, meeting=meeting, order=order)
-        _number_as_sent(session, meeting, item, kept["item_id"])
+        _restore_sent_numbers(session, meeting, item, details["item_id"])
 
 
-def _number_as_sent(session: Session, meeting: Meeting, item: AgendaItem, former_id: int) -> None:
+def _restore_sent_numbers(
+    session: Session, meeting: Meeting, item: AgendaItem, former_id: int
+) -> None:
     """Give an item and its annexes the numbers that the last summons has for them (rule SUM)."""
-    sent = queries.last_document(session, meeting.id)
-    for was in sent.data.get("arenden", ()) if sent else ():
-        if was["id"] == item.id == former_id:
-            item.sent_as = was["nr"]
-            numbers = {(one["titel"], one.get("sha256")): int(one["nr"]) for one in was["bilagor"]}
-            for paper in item_queries.papers_of(session, item):
-                paper.number = numbers.pop((paper.title, paper.file_version.sha256), paper.number)
+    summons = queries.find_last_summons_with_document(session, meeting.id)
+    for sent_item in summons.data.get("arenden", ()) if summons else ():
+        if sent_item["id"] == item.id == former_id:
+            item.sent_as = sent_item["nr"]
+            numbers = {
+                (sent_annex["titel"], sent_annex.get("sha256")): int(sent_annex["nr"])
+                for sent_annex in sent_item["bilagor"]
+            }
+            for annex in item_queries.list_item_annexes(session, item):
+                annex.number = numbers.pop((annex.title, annex.file_version.sha256), annex.number)

@@ -34,7 +34,7 @@ from app.meetings.agenda import documents as papers
 from app.meetings.agenda import domain, notifications, queries
 from app.meetings.agenda.domain import MeetingEvent, MeetingFacts, SummonsKind, changes
 from app.meetings.agenda.domain.by_link import PACKET_WAIT
-from app.meetings.agenda.domain.journey import annex_files, finds_in_summons
+from app.meetings.agenda.domain.journey import map_annex_names_by_sha256, scan_summons
 from app.meetings.agenda.models import (
     AgendaItem,
     Meeting,
@@ -49,12 +49,12 @@ from app.meetings.agenda.queries.sent import is_moved
 from app.meetings.agenda.services import by_link
 from app.meetings.agenda.services.agenda import (
     begin_agenda,
-    following,
-    step,
-    update_case,
-    wait_again,
+    notify_case_of_agenda_change,
+    requeue_matters,
+    syncing_previous_minutes,
+    transition_meeting,
 )
-from app.meetings.agenda.services.replying import LinkOf, ask
+from app.meetings.agenda.services.replying import ReplyUrlBuilder, request_replies
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -63,7 +63,7 @@ summons_sent: Hook[[Session, Actor | None, Meeting], None] = Hook()
 """Called when a summons, a revised one or a cancellation has been sent, here or outside."""
 
 
-class Concerned(NamedTuple):
+class SummonsAudience(NamedTuple):
     """Who is e-mailed a summons, who already has it, and who is no longer convened."""
 
     told: tuple[Convenee, ...]
@@ -77,50 +77,67 @@ class Concerned(NamedTuple):
         return len(self.told) + len(self.removed)
 
 
-def whom_it_concerns(
-    called: Sequence[Convenee], newest: Summons | None, context: Mapping[str, Any]
-) -> Concerned:
+def compute_audience(
+    convenees: Sequence[Convenee], newest: Summons | None, context: Mapping[str, Any]
+) -> SummonsAudience:
     """Work out who must be e-mailed this summons, given the ``newest`` one already sent."""
-    had = {row.person_id: row for row in newest.recipients} if newest else {}
-    now = {person.person_id for person in called}
-    new = frozenset(now - had.keys())
+    previous_recipients = {row.person_id: row for row in newest.recipients} if newest else {}
+    current_ids = {person.person_id for person in convenees}
+    new_ids = frozenset(current_ids - previous_recipients.keys())
     if newest is None or newest.file_version is None or newest.outside:
-        return Concerned(tuple(called), new=new)
-    removed = tuple(who_got(row for row in had.values() if row.person_id not in now))
-    added = tuple(person for person in called if person.person_id in new)
-    alike = changes.only_called_changed(newest.data, context)
-    if not alike or not (added or removed):
-        return Concerned(tuple(called), (), removed, new)
-    return Concerned(added, tuple(had[one] for one in had if one in now), removed, new)
+        return SummonsAudience(tuple(convenees), new=new_ids)
+    removed = tuple(
+        recipients_to_convenees(
+            row for row in previous_recipients.values() if row.person_id not in current_ids
+        )
+    )
+    added = tuple(person for person in convenees if person.person_id in new_ids)
+    only_people_changed = changes.only_convened_changed(newest.data, context)
+    if not only_people_changed or not (added or removed):
+        return SummonsAudience(tuple(convenees), (), removed, new_ids)
+    return SummonsAudience(
+        added,
+        tuple(
+            previous_recipients[person_id]
+            for person_id in previous_recipients
+            if person_id in current_ids
+        ),
+        removed,
+        new_ids,
+    )
 
 
-def who_got(rows: Iterable[SummonsRecipient]) -> list[Convenee]:
+def recipients_to_convenees(rows: Iterable[SummonsRecipient]) -> list[Convenee]:
     """Convert a summons's recipients to convenees with their current names and addresses."""
     people = (row.person for row in rows)
-    return [Convenee(one.id, one.name, "", "", one.email, required=True) for one in people]
+    return [
+        Convenee(person.id, person.name, "", "", person.email, required=True) for person in people
+    ]
 
 
-def _got(
-    sent: Summons, who: Convenee | SummonsRecipient, message_id: int | None
+def _build_recipient(
+    summons: Summons, person: Convenee | SummonsRecipient, message_id: int | None
 ) -> SummonsRecipient:
     return SummonsRecipient(
-        summons_id=sent.id,
-        person_id=who.person_id,
-        name=who.name,
-        email=who.email,
+        summons_id=summons.id,
+        person_id=person.person_id,
+        name=person.name,
+        email=person.email,
         outbox_message_id=message_id,
     )
 
 
-def _keep(session: Session, sent: Summons, kept: Iterable[SummonsRecipient]) -> None:
+def _carry_over_recipients(
+    session: Session, summons: Summons, recipients: Iterable[SummonsRecipient]
+) -> None:
     """Copy unaffected recipients to the new summons, with their e-mail and opening time."""
-    for row in kept:
-        session.add(_got(sent, row, row.outbox_message_id))
+    for row in recipients:
+        session.add(_build_recipient(summons, row, row.outbox_message_id))
         person_id = row.person_id
-        read_at = sending.opened_at(session, summons_id=row.summons_id, person_id=person_id)
+        read_at = sending.find_opened_at(session, summons_id=row.summons_id, person_id=person_id)
         if read_at is not None:
-            read = SummonsOpening(summons_id=sent.id, person_id=person_id, first_at=read_at)
-            session.add(read)
+            opening = SummonsOpening(summons_id=summons.id, person_id=person_id, first_at=read_at)
+            session.add(opening)
     session.flush()
 
 
@@ -132,7 +149,7 @@ def send_summons(
     after_version: int,
     late_accepted: bool = False,
     link: str = "",
-    reply_link: LinkOf | None = None,
+    reply_link: ReplyUrlBuilder | None = None,
     release_reason: str = "",
     with_packet: bool = False,
 ) -> Summons:
@@ -150,18 +167,18 @@ def send_summons(
             meeting's machine says no to; why the packet cannot go with it.
     """
     queries.lock_meeting(session, meeting.id)
-    newest = sending.last_summons(session, meeting.id)
+    newest = sending.find_last_summons(session, meeting.id)
     if newest is not None and newest.version > after_version:
         return newest
-    late = _check_late(session, meeting, accepted=late_accepted)
-    before = queries.last_document(session, meeting.id)
-    context = papers.summons_context(session, meeting, before)
-    if before and not context["andringar"]:
+    late = _confirm_lateness(session, meeting, accepted=late_accepted)
+    previous_summons = queries.find_last_summons_with_document(session, meeting.id)
+    context = papers.build_summons_context(session, meeting, previous_summons)
+    if previous_summons and not context["andringar"]:
         raise DomainError("summons.nothing_changed")
-    called = sending.convened(session, meeting)
-    who = whom_it_concerns(called.everybody, newest, context)
+    convened = sending.load_convened(session, meeting)
+    audience = compute_audience(convened.everybody, newest, context)
     version = (newest.version if newest else 0) + 1
-    _advance(session, actor, meeting, context, who, late=late)
+    _transition_to_summoned(session, actor, meeting, context, audience, late=late)
     file = files.render_and_store(
         session,
         KALLELSE,
@@ -169,83 +186,101 @@ def send_summons(
         actor=actor,
         filename=papers.summons_filename(meeting, version),
         title=f"Kallelse {meeting.day.text}",
-        after=before.file_version if before else None,
+        after=previous_summons.file_version if previous_summons else None,
     )
-    keep_numbers(session, context)
-    kind = SummonsKind.REVISED if before else SummonsKind.FIRST
-    sent = _record(session, actor, meeting, kind, version, who.letters, file=file, late=late)
-    closed = _stays_inside(session, actor, meeting, context, release_reason)
-    letter = build_letter(session, meeting, kind, link, before)
-    letter = replace(letter, context=context, closed=closed, file=None if closed else file)
-    links = ask(session, meeting=meeting, called=called, link_of=reply_link)
-    _mail(session, meeting, sent, letter, who.told, links, who.new)
+    freeze_item_numbers(session, context)
+    kind = SummonsKind.REVISED if previous_summons else SummonsKind.FIRST
+    summons = _create_summons(
+        session, actor, meeting, kind, version, audience.letters, file=file, late=late
+    )
+    needs_login = _screen_summons(session, actor, meeting, context, release_reason)
+    summons_email = build_summons_email(session, meeting, kind, link, previous_summons)
+    summons_email = replace(
+        summons_email, context=context, closed=needs_login, file=None if needs_login else file
+    )
+    reply_links = request_replies(session, meeting=meeting, convened=convened, link_of=reply_link)
+    _send_to_recipients(
+        session, meeting, summons, summons_email, audience.told, reply_links, audience.new
+    )
     if with_packet:
-        _wait_for_packet(session, actor, meeting, sent)
-    _keep(session, sent, who.kept)
-    gone = replace(letter, kind=SummonsKind.CANCELLATION, file=None)
-    for person in who.removed:  # so that the meeting leaves their calendars
+        _delay_emails_for_packet(session, actor, meeting, summons)
+    _carry_over_recipients(session, summons, audience.kept)
+    cancellation = replace(summons_email, kind=SummonsKind.CANCELLATION, file=None)
+    for person in audience.removed:  # so that the meeting leaves their calendars
         if person.email:
             notifications.queue_summons(
-                session, meeting=meeting, mailing=gone, person=person, sent=sent
+                session, meeting=meeting, mailing=cancellation, person=person, sent=summons
             )
     summons_sent(session, actor, meeting)
-    return sent
+    return summons
 
 
-def _wait_for_packet(
-    session: Session, actor: Actor | None, meeting: Meeting, sent: Summons
+def _delay_emails_for_packet(
+    session: Session, actor: Actor | None, meeting: Meeting, summons: Summons
 ) -> None:
-    if obstacle := by_link.obstacle(session, meeting, sent.data):
+    if obstacle := by_link.find_packet_obstacle(session, meeting, summons.data):
         raise obstacle
-    for message in messages_about(session, subject_type=Summons.__tablename__, subject_id=sent.id):
+    for message in messages_about(
+        session, subject_type=Summons.__tablename__, subject_id=summons.id
+    ):
         message.next_try_at = clock.now() + PACKET_WAIT
     by_link.packet_wanted(session, actor, meeting)
 
 
-def _stays_inside(
+def _screen_summons(
     session: Session, actor: Actor | None, meeting: Meeting, context: dict[str, Any], reason: str
 ) -> bool:
     """Approve findings with the given reason; return whether the summons needs a login.
 
     Annexes always need one (rules O3, GDPR).
     """
-    mailed = list(finds_in_summons(context))
-    annexes = screening_queries.list_file_findings(
-        session, annex_files(agenda.annexes(session, meeting.id))
+    summons_findings = list(scan_summons(context))
+    annex_findings = screening_queries.list_file_findings(
+        session, map_annex_names_by_sha256(agenda.list_annexes(session, meeting.id))
     )
-    screening.approve_findings(session, actor=actor, findings=[*mailed, *annexes], reason=reason)
-    return bool(screening_queries.list_unapproved_findings(session, mailed))
+    screening.approve_findings(
+        session, actor=actor, findings=[*summons_findings, *annex_findings], reason=reason
+    )
+    return bool(screening_queries.list_unapproved_findings(session, summons_findings))
 
 
-def _check_late(session: Session, meeting: Meeting, *, accepted: bool) -> bool:
+def _confirm_lateness(session: Session, meeting: Meeting, *, accepted: bool) -> bool:
     """Return whether the summons is late; refuse unless that is accepted (rule SUM)."""
-    days = organisation_queries.get_charter(session).summons_days
-    late = domain.summons_is_late(meeting.held_on, clock.today(), days)
+    summons_days = organisation_queries.get_charter(session).summons_days
+    late = domain.is_summons_late(meeting.held_on, clock.today(), summons_days)
     if late and not accepted:
-        last_day = domain.last_summons_day(meeting.held_on, days).isoformat()
-        raise DomainError("summons.late", field="late_accepted", last_day=last_day, days=days)
+        last_day = domain.last_summons_day(meeting.held_on, summons_days).isoformat()
+        raise DomainError(
+            "summons.late", field="late_accepted", last_day=last_day, days=summons_days
+        )
     return late
 
 
-def _advance(
+def _transition_to_summoned(
     session: Session,
     actor: Actor | None,
     meeting: Meeting,
     context: dict[str, Any],
-    who: Concerned,
+    audience: SummonsAudience,
     *,
     late: bool,
 ) -> None:
     begin_agenda(session, actor=actor, meeting=meeting)
-    what = "reviderad kallelse" if context["reviderad"] else "kallelsen"
-    sentence = f"skickade {what} till {pluralize(who.letters, 'en person', 'personer')}"
+    document_name = "reviderad kallelse" if context["reviderad"] else "kallelsen"
+    sentence = (
+        f"skickade {document_name} till {pluralize(audience.letters, 'en person', 'personer')}"
+    )
     sentence += ", senare än arbetsordningen säger" * late
-    facts = MeetingFacts(items=len(context["arenden"]), recipients=len(who.told) + len(who.kept))
+    facts = MeetingFacts(
+        items=len(context["arenden"]), recipients=len(audience.told) + len(audience.kept)
+    )
     event = MeetingEvent.SUMMON
-    step(session, actor=actor, meeting=meeting, event=event, facts=facts, sentence=sentence)
+    transition_meeting(
+        session, actor=actor, meeting=meeting, event=event, facts=facts, sentence=sentence
+    )
 
 
-def keep_numbers(session: Session, context: dict[str, Any]) -> None:
+def freeze_item_numbers(session: Session, context: dict[str, Any]) -> None:
     """Store each item's number as sent, without bumping its version: it is no edit conflict."""
     for item in context["arenden"]:
         session.execute(
@@ -255,13 +290,13 @@ def keep_numbers(session: Session, context: dict[str, Any]) -> None:
         )
 
 
-def _record(
+def _create_summons(
     session: Session,
     actor: Actor | None,
     meeting: Meeting,
     kind: SummonsKind,
     version: int,
-    recipients: int,
+    recipient_count: int,
     *,
     file: FileVersion | None = None,
     late: bool = False,
@@ -271,9 +306,11 @@ def _record(
     Every summons after the first is a new version in people's calendars.
     """
     if version > 1:
-        by_link.let_go(session, meeting, "ett nytt meddelande följde innan det var klart")
+        by_link.send_without_packet(
+            session, meeting, "ett nytt meddelande följde innan det var klart"
+        )
         meeting.calendar_sequence += 1
-    sent = Summons(
+    summons = Summons(
         meeting_id=meeting.id,
         version=version,
         kind=kind,
@@ -282,85 +319,109 @@ def _record(
         file_version_id=file.id if file else None,
         late=late,
     )
-    session.add(sent)
+    session.add(summons)
     session.flush()
-    annexes = [paper.file_version_id for paper in agenda.annexes(session, meeting.id)]
+    annex_file_ids = [annex.file_version_id for annex in agenda.list_annexes(session, meeting.id)]
     register.register_record(
         session,
         actor=actor,
         case_id=meeting.case_id,
         direction=RecordDirection.OUT,
-        counterpart=f"{recipients} sammankallade",
+        counterpart=f"{recipient_count} sammankallade",
         content=f"{domain.SUMMONS_WORDS[kind]}, sammanträde {meeting.day.text}",
         is_public=True,
-        file_version_ids=tuple(dict.fromkeys([file.id, *annexes])) if file else (),
+        file_version_ids=tuple(dict.fromkeys([file.id, *annex_file_ids])) if file else (),
     )
-    return sent
+    return summons
 
 
-def build_letter(
-    session: Session, meeting: Meeting, kind: SummonsKind, link: str, before: Summons | None
+def build_summons_email(
+    session: Session,
+    meeting: Meeting,
+    kind: SummonsKind,
+    link: str,
+    previous_summons: Summons | None,
 ) -> Mailing:
     association = organisation_queries.get_association(session)
     # The organiser stays through all versions, or calendars take a later one for another's.
-    known = notifications.read_organiser(sending.last_invitation(session, meeting.id))
-    called_by = meeting.convener.email if meeting.convener else ""
-    organiser = known or association.email or called_by or "kansliet@klubba.invalid"
-    return Mailing(kind, association.name, organiser, link, before.data if before else {})
+    previous_organiser = notifications.read_organiser(
+        sending.find_last_calendar_invitation(session, meeting.id)
+    )
+    convener_email = meeting.convener.email if meeting.convener else ""
+    organiser = (
+        previous_organiser or association.email or convener_email or "kansliet@klubba.invalid"
+    )
+    return Mailing(
+        kind, association.name, organiser, link, previous_summons.data if previous_summons else {}
+    )
 
 
-def _mail(
+def _send_to_recipients(
     session: Session,
     meeting: Meeting,
-    sent: Summons,
-    letter: Mailing,
+    summons: Summons,
+    summons_email: Mailing,
     people: Iterable[Convenee],
-    links: Mapping[int, str] = MappingProxyType({}),
-    new: Container[int] = frozenset(),
+    reply_links: Mapping[int, str] = MappingProxyType({}),
+    new_ids: Container[int] = frozenset(),
 ) -> None:
     """Add a recipient row for each person, and queue e-mail to those with an address.
 
     ``reply_links`` is keyed by person id. People in ``new_ids`` get it as a first summons, whatever
     it is to the others.
     """
-    own_links = by_link.links(session, meeting) if sent.file_version_id else {}
+    own_links = by_link.map_personal_links(session, meeting) if summons.file_version_id else {}
     for person in people:
         message = None
-        own = replace(letter, kind=SummonsKind.FIRST) if person.person_id in new else letter
+        personal_email = (
+            replace(summons_email, kind=SummonsKind.FIRST)
+            if person.person_id in new_ids
+            else summons_email
+        )
         if person.person_id in own_links:
-            own = replace(own, link=own_links[person.person_id], own_link=True)
+            personal_email = replace(
+                personal_email, link=own_links[person.person_id], own_link=True
+            )
         if person.email:
             message = notifications.queue_summons(
                 session,
                 meeting=meeting,
-                mailing=own,
+                mailing=personal_email,
                 person=person,
-                sent=sent,
-                reply_link=links.get(person.person_id, ""),
+                sent=summons,
+                reply_link=reply_links.get(person.person_id, ""),
             )
             session.flush()
-        session.add(_got(sent, person, message.id if message else None))
+        session.add(_build_recipient(summons, person, message.id if message else None))
     session.flush()
 
 
-def summons_data(session: Session, meeting: Meeting) -> dict[str, Any]:
+def build_draft_context(session: Session, meeting: Meeting) -> dict[str, Any]:
     """Return the template context that the summons would have today; nothing is stored."""
-    return papers.summons_context(session, meeting, queries.last_document(session, meeting.id))
+    return papers.build_summons_context(
+        session, meeting, queries.find_last_summons_with_document(session, meeting.id)
+    )
 
 
-def draft_summons(session: Session, meeting: Meeting) -> Rendered:
+def render_draft_summons(session: Session, meeting: Meeting) -> Rendered:
     """Return the summons as Word, as it would be sent today; nothing is kept."""
-    context = summons_data(session, meeting)
-    begun = datetime.combine(clock.today(), time(), clock.STOCKHOLM)  # it is dated, but not sent
-    return files.render_document(session, KALLELSE, context, KALLELSE.properties(context, begun))
+    context = build_draft_context(session, meeting)
+    start_of_day = datetime.combine(
+        clock.today(), time(), clock.STOCKHOLM
+    )  # it is dated, but not sent
+    return files.render_document(
+        session, KALLELSE, context, KALLELSE.properties(context, start_of_day)
+    )
 
 
 def render_summons(session: Session, day: date, _paragraph: int | None) -> RenderedFile:
     """Return the board's summons of a day for the command line: the sent one, else a draft."""
-    meeting = queries.meeting_on(session, day)
-    sent = queries.last_document(session, meeting.id)
+    meeting = queries.get_meeting_on(session, day)
+    sent = queries.find_last_summons_with_document(session, meeting.id)
     if sent is None or sent.file_version is None:
-        return RenderedFile(papers.summons_filename(meeting, 1), draft_summons(session, meeting))
+        return RenderedFile(
+            papers.summons_filename(meeting, 1), render_draft_summons(session, meeting)
+        )
     file = sent.file_version
     return RenderedFile(file.filename, Rendered(files.read_content(file), file.sha256, ()))
 
@@ -376,9 +437,9 @@ def cancel_meeting(
     if not reason.strip():
         raise DomainError("meeting.no_reason", field="reason")
     queries.lock_meeting(session, meeting.id)
-    matters = queries.taken_up_at(session, meeting.id)
-    with following(session, actor=actor, body_id=meeting.body_id):
-        step(
+    matters = queries.list_matters_on_agenda(session, meeting.id)
+    with syncing_previous_minutes(session, actor=actor, body_id=meeting.body_id):
+        transition_meeting(
             session,
             actor=actor,
             meeting=meeting,
@@ -388,10 +449,10 @@ def cancel_meeting(
             matters=[[matter.id, matter.agenda_item_id] for matter in matters],
         )
     meeting.cancelled_because = reason.strip()
-    for case_id in agenda.cases_on_agenda(session, meeting.id):
-        update_case(session, actor=actor, case_id=case_id)
-    wait_again(session, matters)
-    newest = sending.last_summons(session, meeting.id)
+    for case_id in agenda.list_case_ids_on_agenda(session, meeting.id):
+        notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
+    requeue_matters(session, matters)
+    newest = sending.find_last_summons(session, meeting.id)
     if newest is None:
         return
     # the office notifies them itself
@@ -400,27 +461,33 @@ def cancel_meeting(
         summons_sent(session, actor, meeting)
         return
     kind = SummonsKind.CANCELLATION
-    people = who_got(newest.recipients)
-    sent = _record(session, actor, meeting, kind, newest.version + 1, len(people))
-    before = queries.last_document(session, meeting.id)
-    _mail(session, meeting, sent, build_letter(session, meeting, kind, link, before), people)
+    people = recipients_to_convenees(newest.recipients)
+    cancellation = _create_summons(session, actor, meeting, kind, newest.version + 1, len(people))
+    previous_summons = queries.find_last_summons_with_document(session, meeting.id)
+    _send_to_recipients(
+        session,
+        meeting,
+        cancellation,
+        build_summons_email(session, meeting, kind, link, previous_summons),
+        people,
+    )
     summons_sent(session, actor, meeting)
 
 
-MORNING = 7  # the hour in Sweden before which nobody is reminded
+EARLIEST_REMINDER_HOUR = 7  # the hour in Sweden before which nobody is reminded
 MEETING_PATH = "/sammantraden/{day}"
 
-_note = audit_log.Recorder("meeting")
+_record_audit = audit_log.Recorder("meeting")
 
 
-def set_reminder(session: Session, *, actor: Actor | None, meeting: Meeting, wanted: bool) -> None:
+def set_reminder(session: Session, *, actor: Actor | None, meeting: Meeting, enabled: bool) -> None:
     """Turn on or off the e-mail reminder to people who have not opened the summons."""
-    if meeting.remind_unopened is wanted:
+    if meeting.remind_unopened is enabled:
         return
-    meeting.remind_unopened = wanted
-    act = "slog på" if wanted else "slog av"
-    sentence = f"{act} påminnelsen till dem som inte har öppnat kallelsen"
-    _note(session, actor, meeting, "reminder", sentence)
+    meeting.remind_unopened = enabled
+    verb = "slog på" if enabled else "slog av"
+    sentence = f"{verb} påminnelsen till dem som inte har öppnat kallelsen"
+    _record_audit(session, actor, meeting, "reminder", sentence)
 
 
 def remind_unopened(session: Session) -> None:
@@ -428,73 +495,81 @@ def remind_unopened(session: Session) -> None:
 
     Safe to run again: nobody is reminded twice about the same meeting.
     """
-    if clock.local_now().hour < MORNING:
+    if clock.local_now().hour < EARLIEST_REMINDER_HOUR:
         return
     today = clock.today()
-    days = organisation_queries.get_charter(session).summons_reminder_days
-    tomorrow, last = today + timedelta(days=1), today + timedelta(days=days)
-    for meeting in sending.to_remind(session, first=tomorrow, last=last):
-        _remind(session, meeting)
+    reminder_days = organisation_queries.get_charter(session).summons_reminder_days
+    tomorrow, last_day = today + timedelta(days=1), today + timedelta(days=reminder_days)
+    for meeting in sending.list_meetings_to_remind(session, first=tomorrow, last=last_day):
+        _send_reminders(session, meeting)
 
 
-def _remind(session: Session, meeting: Meeting) -> None:
+def _send_reminders(session: Session, meeting: Meeting) -> None:
     queries.lock_meeting(session, meeting.id)
-    sent = queries.last_document(session, meeting.id)
-    if sent is None or sent.outside:
+    summons = queries.find_last_summons_with_document(session, meeting.id)
+    if summons is None or summons.outside:
         return
-    if is_moved(meeting, sent):  # the reminder would name the wrong day
+    if is_moved(meeting, summons):  # the reminder would name the wrong day
         return
     link = absolute_url(MEETING_PATH.format(day=meeting.day.slug))
-    people = list(_unopened(session, meeting, sending.deliveries(session, sent.id)))
-    own_links = by_link.links(session, meeting)
+    people = list(
+        _iter_people_to_remind(session, meeting, sending.list_deliveries(session, summons.id))
+    )
+    own_links = by_link.map_personal_links(session, meeting)
     for person in people:
-        own = own_links.get(person.person_id, link)
-        notifications.queue_reminder(session, meeting=meeting, sent=sent, person=person, link=own)
+        personal_link = own_links.get(person.person_id, link)
+        notifications.queue_reminder(
+            session, meeting=meeting, sent=summons, person=person, link=personal_link
+        )
     if people:
-        who = pluralize(len(people), "en person", "personer")
-        sentence = f"påminde {who} som inte hade öppnat kallelsen"
-        _note(session, None, meeting, "reminded", sentence)
+        count_text = pluralize(len(people), "en person", "personer")
+        sentence = f"påminde {count_text} som inte hade öppnat kallelsen"
+        _record_audit(session, None, meeting, "reminded", sentence)
 
 
-def _unopened(
+def _iter_people_to_remind(
     session: Session, meeting: Meeting, rows: Iterable[RecipientRow]
 ) -> Iterable[Convenee]:
     """Yield the convened people who have not opened the summons or been reminded before."""
-    reminded = {
+    reminded_addresses = {
         message.recipient
         for message in messages_about(
             session, subject_type=REMINDER_SUBJECT_TYPE, subject_id=meeting.id
         )
     }
-    convened = sending.convened(session, meeting)
+    convened = sending.load_convened(session, meeting)
     expected = (*convened.regulars, *convened.substitutes, *convened.others)
-    waiting = {row.person_id for row in rows if row.opened_at is None}
+    unopened_ids = {row.person_id for row in rows if row.opened_at is None}
     for person in expected:
-        if person.person_id in waiting and person.email and person.email not in reminded:
+        if (
+            person.person_id in unopened_ids
+            and person.email
+            and person.email not in reminded_addresses
+        ):
             yield person
 
 
 log = logging.getLogger(__name__)
 
 
-def note_opened(session: Session, *, summons_id: int, person_id: int) -> None:
+def record_opening(session: Session, *, summons_id: int, person_id: int) -> None:
     """Record the first time that a person opens a summons; later times change nothing.
 
     It is not a deliberate act, so it is left out of the meeting's audit log.
     """
-    if sending.opened_at(session, summons_id=summons_id, person_id=person_id) is None:
-        made = SummonsOpening(summons_id=summons_id, person_id=person_id, first_at=clock.now())
-        session.add(made)
+    if sending.find_opened_at(session, summons_id=summons_id, person_id=person_id) is None:
+        opening = SummonsOpening(summons_id=summons_id, person_id=person_id, first_at=clock.now())
+        session.add(opening)
         session.flush()
 
 
-def remember_opening(session: Session, *, summons_id: int, person_id: int) -> None:
+def record_opening_separately(session: Session, *, summons_id: int, person_id: int) -> None:
     """Record that a person opened a summons, in its own transaction beside a read-only page."""
-    if sending.opened_at(session, summons_id=summons_id, person_id=person_id) is not None:
+    if sending.find_opened_at(session, summons_id=summons_id, person_id=person_id) is not None:
         return
     try:
-        with db.new_transaction() as own:
-            note_opened(own, summons_id=summons_id, person_id=person_id)
+        with db.new_transaction() as write_session:
+            record_opening(write_session, summons_id=summons_id, person_id=person_id)
     except (IntegrityError, OperationalError):
         # Another tab was first, or the database is busy: no reason to keep anybody from reading.
         log.warning("Det gick inte att notera att kallelse %s har öppnats.", summons_id)

@@ -38,28 +38,32 @@ def put_case_on_agenda(
         DomainError: ``meeting.agenda_closed`` when the meeting has begun.
         NotFound: when there is no such meeting.
     """
-    meeting = queries.meeting(session, meeting_id)
-    item = queries.item_about(session, meeting_id=meeting.id, case_id=matter.case_id)
-    words: agenda.ItemValues = {
+    meeting = queries.get_meeting(session, meeting_id)
+    item = queries.find_item_about_case(session, meeting_id=meeting.id, case_id=matter.case_id)
+    item_values: agenda.ItemValues = {
         "heading": matter.heading,
         "kind": ItemKind.DECISION,
         "background": matter.background,
         "presenter": matter.presenter or (item.presenter if item else ""),
         "case_id": matter.case_id,
     }
-    given: dict[str, Any] = {"actor": actor, "meeting": meeting, "ruling": matter.ruling}
+    common_kwargs: dict[str, Any] = {"actor": actor, "meeting": meeting, "ruling": matter.ruling}
     if item is None:
-        item = agenda.add_item(session, **given, clauses=matter.clauses, **words)
+        item = agenda.add_item(session, **common_kwargs, clauses=matter.clauses, **item_values)
     else:
         keeps_free_text = item.ruling and not matter.clauses
-        given["clauses"] = None if keeps_free_text else matter.clauses
-        agenda.edit_item(session, **given, item_id=item.id, version=item.version_id, **words)
+        common_kwargs["clauses"] = None if keeps_free_text else matter.clauses
+        agenda.edit_item(
+            session, **common_kwargs, item_id=item.id, version=item.version_id, **item_values
+        )
     papers = [(paper.title, paper.file_version_id, "") for paper in matter.papers]
-    annexes.add_stored(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
+    annexes.attach_stored_files(
+        session, actor=actor, meeting=meeting, item_id=item.id, papers=papers
+    )
 
 
 def take_case_off_agenda(
-    session: Session, actor: Actor, case_id: int, *, keep: Collection[int] = ()
+    session: Session, actor: Actor, case_id: int, *, keep_meeting_ids: Collection[int] = ()
 ) -> bool:
     """Remove a case from every agenda that is still open; return whether it was on any.
 
@@ -67,8 +71,8 @@ def take_case_off_agenda(
     """
     open_items = [
         item
-        for item in item_queries.items_about(session, case_id)
-        if item.meeting.state in domain.AGENDA_OPEN and item.meeting_id not in keep
+        for item in item_queries.list_items_about_case(session, case_id)
+        if item.meeting.state in domain.AGENDA_OPEN and item.meeting_id not in keep_meeting_ids
     ]
     for item in open_items:
         agenda.remove_item(session, actor=actor, meeting=item.meeting, item_id=item.id)
@@ -103,20 +107,20 @@ def set_authors(
         NotFound: when the item is not on this meeting's agenda.
         DomainError: ``agenda.author_without_login`` on ``people``; ``meeting.agenda_closed``.
     """
-    item = item_queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
     if meeting.state not in domain.AGENDA_OPEN:
         raise DomainError("meeting.agenda_closed")
-    known = item_queries.possible_authors(session)
-    wanted = set(person_ids)
-    if wanted - known.keys():
+    names_by_id = item_queries.map_possible_authors(session)
+    new_ids = set(person_ids)
+    if new_ids - names_by_id.keys():
         raise DomainError("agenda.author_without_login", field="people")
-    present = set(item_queries.author_ids(session, item.id))
-    if wanted == present:
+    current_ids = set(item_queries.list_author_ids(session, item.id))
+    if new_ids == current_ids:
         return
     session.execute(delete(ItemAuthor).where(ItemAuthor.agenda_item_id == item.id))
-    for person_id in sorted(wanted):
+    for person_id in sorted(new_ids):
         session.add(ItemAuthor(agenda_item_id=item.id, person_id=person_id))
-    names = ", ".join(known[person_id] for person_id in sorted(wanted)) or "ingen"
+    names = ", ".join(names_by_id[person_id] for person_id in sorted(new_ids)) or "ingen"
     sentence = f"ändrade medförfattare till ”{item.heading}”: {names}"
     audit_log.Recorder("agenda_item")(session, actor, item, "authors", sentence)
 
@@ -138,20 +142,22 @@ def copy_item(
         NotFound: when there is no such item in the meetings of the body.
         DomainError: ``meeting.agenda_closed``.
     """
-    source = item_queries.item_of_body(session, body_id=meeting.body_id, item_id=item_id)
+    source = item_queries.get_item_of_body(session, body_id=meeting.body_id, item_id=item_id)
     clauses = [clause.text for clause in source.clauses]
-    papers = item_queries.papers_of(session, source) if with_annexes else ()
-    return _made_of(session, actor, meeting, source, clauses, agenda.details_of(source), papers)
+    papers = item_queries.list_item_annexes(session, source) if with_annexes else ()
+    return _add_item_from(
+        session, actor, meeting, source, clauses, agenda.get_item_details(source), papers
+    )
 
 
-def _made_of(
+def _add_item_from(
     session: Session,
     actor: Actor | None,
     meeting: Meeting,
     source: AgendaItem | WaitingMatter,
     clauses: Iterable[str],
     details: ItemDetails,
-    papers: Iterable[Annex],
+    source_annexes: Iterable[Annex],
 ) -> AgendaItem:
     item = agenda.add_item(
         session,
@@ -165,17 +171,19 @@ def _made_of(
         case_id=source.case_id,
         details=details,
     )
-    kept = [(paper.title, paper.file_version_id, paper.secrecy) for paper in papers]
-    annexes.add_stored(session, actor=actor, meeting=meeting, item_id=item.id, papers=kept)
+    stored_files = [(annex.title, annex.file_version_id, annex.secrecy) for annex in source_annexes]
+    annexes.attach_stored_files(
+        session, actor=actor, meeting=meeting, item_id=item.id, papers=stored_files
+    )
     return item
 
 
 NOTIFY_HEADING = "Anmälan av beslut på delegation"
 NOTIFY_CLAUSES = ("lägga anmälan till handlingarna",)
-_note = audit_log.Recorder("waiting")
+_record_audit = audit_log.Recorder("waiting")
 
 
-def wait(
+def enqueue_matter(
     session: Session,
     *,
     actor: Actor | None,
@@ -203,9 +211,9 @@ def wait(
     """
     if not heading.strip():
         raise DomainError("waiting.no_heading", field="heading")
-    present = queries.matter_from(session, source) if source else None
-    if present is not None:
-        return present
+    existing_matter = queries.find_matter_by_source(session, source) if source else None
+    if existing_matter is not None:
+        return existing_matter
     matter = WaitingMatter(
         body_id=body_id,
         reason=reason,
@@ -223,11 +231,11 @@ def wait(
         added_by=actor.name if actor else audit_log.SYSTEM_NAME,
     )
     session.add(matter)
-    _note(session, actor, matter, "added", f"lade ”{matter.heading}” bland det som väntar")
+    _record_audit(session, actor, matter, "added", f"lade ”{matter.heading}” bland det som väntar")
     return matter
 
 
-def take_up(
+def take_up_matter(
     session: Session, *, actor: Actor | None, meeting: Meeting, waiting_id: int
 ) -> AgendaItem:
     """Make an item of a waiting matter on the agenda of a meeting of its body.
@@ -239,33 +247,33 @@ def take_up(
         DomainError: ``waiting.gone`` when it has been taken up or struck already;
             ``meeting.agenda_closed``.
     """
-    matter = _still_waiting(session, waiting_id)
+    matter = _lock_matter_still_waiting(session, waiting_id)
     if matter.body_id != meeting.body_id:
         raise NotFound
     if matter.reason is WaitingReason.NOTIFICATION:
-        item = _notify_in_one(session, actor, meeting, matter)
+        item = _add_to_notification_item(session, actor, meeting, matter)
     else:
-        earlier = matter.earlier_item
-        details = agenda.details_of(earlier) if earlier else ItemDetails()
-        papers = item_queries.papers_of(session, earlier) if earlier else ()
-        item = _made_of(session, actor, meeting, matter, matter.clauses, details, papers)
+        earlier_item = matter.earlier_item
+        details = agenda.get_item_details(earlier_item) if earlier_item else ItemDetails()
+        papers = item_queries.list_item_annexes(session, earlier_item) if earlier_item else ()
+        item = _add_item_from(session, actor, meeting, matter, matter.clauses, details, papers)
     matter.agenda_item_id = item.id
     day = meeting.day.text
-    _note(session, actor, matter, "taken_up", f"tog upp ”{matter.heading}” den {day}")
+    _record_audit(session, actor, matter, "taken_up", f"tog upp ”{matter.heading}” den {day}")
     return item
 
 
-def _notify_in_one(
+def _add_to_notification_item(
     session: Session, actor: Actor | None, meeting: Meeting, matter: WaitingMatter
 ) -> AgendaItem:
     """Add a delegated decision as a bullet to the notification item, creating it if needed."""
-    point = {"punkt": f"{matter.heading}{f', {matter.told}' if matter.told else ''}"}
-    gathered = (
+    bullet = {"punkt": f"{matter.heading}{f', {matter.told}' if matter.told else ''}"}
+    item_ids = (
         other.agenda_item_id
-        for other in queries.taken_up_at(session, meeting.id)
+        for other in queries.list_matters_on_agenda(session, meeting.id)
         if other.reason is WaitingReason.NOTIFICATION
     )
-    item_id = next(gathered, None)
+    item_id = next(item_ids, None)
     if item_id is None:
         return agenda.add_item(
             session,
@@ -273,21 +281,23 @@ def _notify_in_one(
             meeting=meeting,
             heading=NOTIFY_HEADING,
             kind=ItemKind.NOTIFICATION,
-            background=RichText.from_blocks([point]),
+            background=RichText.from_blocks([bullet]),
             clauses=NOTIFY_CLAUSES,
         )
-    item = item_queries.item(session, meeting_id=meeting.id, item_id=item_id)
+    item = item_queries.get_item(session, meeting_id=meeting.id, item_id=item_id)
     return agenda.edit_item(
         session,
         actor=actor,
         meeting=meeting,
         item_id=item.id,
         version=item.version_id,
-        background=item.background.append(point),
+        background=item.background.append(bullet),
     )
 
 
-def drop(session: Session, *, actor: Actor | None, waiting_id: int, reason: str) -> WaitingMatter:
+def drop_matter(
+    session: Session, *, actor: Actor | None, waiting_id: int, reason: str
+) -> WaitingMatter:
     """Drop a waiting matter, so that no meeting takes it up; the reason is stored.
 
     Raises:
@@ -296,58 +306,66 @@ def drop(session: Session, *, actor: Actor | None, waiting_id: int, reason: str)
     """
     if not reason.strip():
         raise DomainError("waiting.no_reason", field="reason")
-    matter = _still_waiting(session, waiting_id)
+    matter = _lock_matter_still_waiting(session, waiting_id)
     if matter.reason is WaitingReason.NOTIFICATION:
         raise DomainError("waiting.must_notify")
     matter.dropped_at = clock.now()
     matter.dropped_because = reason.strip()
     sentence = f"strök ”{matter.heading}” från det som väntar"
-    _note(session, actor, matter, "dropped", sentence, reason=matter.dropped_because)
+    _record_audit(session, actor, matter, "dropped", sentence, reason=matter.dropped_because)
     return matter
 
 
-def _still_waiting(session: Session, waiting_id: int) -> WaitingMatter:
-    matter = item_queries.waiting_matter(session, waiting_id)
+def _lock_matter_still_waiting(session: Session, waiting_id: int) -> WaitingMatter:
+    matter = item_queries.lock_waiting_matter(session, waiting_id)
     if not matter.waits:
         raise DomainError("waiting.gone")
     return matter
 
 
-_FIXED = re.compile(  # what every agenda has already, in whatever words
+_STANDING_HEADING = re.compile(  # what every agenda has already, in whatever words
     r"(?i)öppna|justera|dagordning|föregående|övriga frågor|mötets? avslut|^avslut|^se filen$"
 )
 
 
-def _same(row: ItemRow, present: Collection[AgendaItem]) -> int | None:
+def _find_item_id_by_heading(row: ItemRow, items: Collection[AgendaItem]) -> int | None:
     """Return the id of the item with the same heading as the row, or None."""
-    alike = (one for one in present if one.heading.casefold() == row.heading.casefold())
-    return next((one.id for one in alike), None)
+    matching_items = (item for item in items if item.heading.casefold() == row.heading.casefold())
+    return next((item.id for item in matching_items), None)
 
 
-def missing(session: Session, meeting: Meeting, source: Meeting) -> list[ItemRow]:
+def list_items_to_copy(session: Session, meeting: Meeting, source: Meeting) -> list[ItemRow]:
     """Return the items of the ``source`` that the meeting's agenda does not have."""
-    present = item_queries.items(session, meeting.id)
-    return [row for row in item_queries.agenda(session, source.id) if _same(row, present) is None]
+    current_items = item_queries.list_item_entities(session, meeting.id)
+    return [
+        row
+        for row in item_queries.load_agenda(session, source.id)
+        if _find_item_id_by_heading(row, current_items) is None
+    ]
 
 
-def missing_from_earlier(session: Session, meeting: Meeting) -> tuple[date | None, dict[int, str]]:
+def list_imported_headings_to_copy(
+    session: Session, meeting: Meeting
+) -> tuple[date | None, dict[int, str]]:
     """Return the latest imported minutes' date, and by § the headings that the agenda lacks."""
-    there = {one.heading.casefold() for one in item_queries.items(session, meeting.id)}
-    last = legacy_queries.find_last_headings(session, meeting.body_id, meeting.held_on)
-    held_on, headings = last or (None, {})
+    current_headings = {
+        item.heading.casefold() for item in item_queries.list_item_entities(session, meeting.id)
+    }
+    last_minutes = legacy_queries.find_last_headings(session, meeting.body_id, meeting.held_on)
+    held_on, headings = last_minutes or (None, {})
     return held_on, {
         number: heading
         for number, heading in headings.items()
-        if heading.casefold() not in there and not _FIXED.search(heading)
+        if heading.casefold() not in current_headings and not _STANDING_HEADING.search(heading)
     }
 
 
-def copy_earlier(
+def copy_imported_headings(
     session: Session, *, actor: Actor | None, meeting: Meeting, numbers: Collection[int]
 ) -> None:
     """Add an agenda item for each chosen § of the latest imported minutes."""
     queries.lock_meeting(session, meeting.id)
-    for number, heading in missing_from_earlier(session, meeting)[1].items():
+    for number, heading in list_imported_headings_to_copy(session, meeting)[1].items():
         if number in numbers:
             agenda.add_item(session, actor=actor, meeting=meeting, heading=heading)
 
@@ -367,18 +385,20 @@ def copy_agenda(
         DomainError: ``meeting.agenda_closed``.
     """
     queries.lock_meeting(session, meeting.id)
-    present = item_queries.items(session, meeting.id)
-    order, at = [one.id for one in present], 0
-    for row in item_queries.agenda(session, source.id):
-        if same := _same(row, present):
-            at = order.index(same) + 1
+    current_items = item_queries.list_item_entities(session, meeting.id)
+    order, index = [item.id for item in current_items], 0
+    for row in item_queries.load_agenda(session, source.id):
+        if existing_id := _find_item_id_by_heading(row, current_items):
+            index = order.index(existing_id) + 1
         elif row.id in items:
-            order.insert(at, _copy(session, actor, meeting, row, with_texts=with_texts).id)
-            at += 1
+            order.insert(
+                index, _add_item_from_row(session, actor, meeting, row, with_texts=with_texts).id
+            )
+            index += 1
     agenda.order_items(session, actor=actor, meeting=meeting, order=order)
 
 
-def _copy(
+def _add_item_from_row(
     session: Session, actor: Actor | None, meeting: Meeting, row: ItemRow, *, with_texts: bool
 ) -> AgendaItem:
     return agenda.add_item(

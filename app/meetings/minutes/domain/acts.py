@@ -7,10 +7,11 @@ from datetime import time
 from typing import Any
 
 from app.kernel.text.swedish import join_words
-from app.meetings.agenda.domain import minutes_after
+from app.meetings.agenda.domain import minutes_between
 from app.meetings.minutes.domain import ballots, motions, options
 from app.meetings.minutes.domain.facts import (
-    NOTHING,
+    NO_DELIBERATION,
+    ActFacts,
     ActKind,
     BallotFacts,
     DissentFacts,
@@ -19,37 +20,39 @@ from app.meetings.minutes.domain.facts import (
     ParagraphFacts,
     PropositionFacts,
     StatementFacts,
-    Thing,
-    lines_of,
+    split_nonblank_lines,
 )
 from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.terms import BallotKind, Problem, StatementKind
 
 
-def deliberation_data(facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any]:
+def build_deliberation_context(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Any]:
     """Build the context of a §'s motions, propositions and ballots, in order (rule K3).
 
     A proposition put after a ballot is appended to that ballot's result, so that templates of any
     age keep the order.
     """
-    sentences = iter(options.proposition_sentences(facts, one.place))
-    first: list[str] = []
-    voted: list[dict[str, Any]] = []
-    for each in one.deliberation.in_turn:
-        if isinstance(each, BallotFacts):
-            voted.append(_ballot_data(facts, one.place, each))
-        elif voted:
-            voted[-1]["resultat"] += f"\n{next(sentences)}"
+    sentences = iter(options.proposition_sentences(facts, paragraph.place))
+    before_ballots: list[str] = []
+    ballot_contexts: list[dict[str, Any]] = []
+    for act in paragraph.deliberation.in_turn:
+        if isinstance(act, BallotFacts):
+            ballot_contexts.append(_build_ballot_context(facts, paragraph.place, act))
+        elif ballot_contexts:
+            ballot_contexts[-1]["resultat"] += f"\n{next(sentences)}"
         else:
-            first.append(next(sentences))
+            before_ballots.append(next(sentences))
     return {
-        "yrkanden": [*_changed_proposal(one), *motions.motion_sentences(facts, one.place)],
-        "propositionsordning": first,
-        "omrostningar": voted,
+        "yrkanden": [
+            *_describe_changed_proposal(paragraph),
+            *motions.motion_sentences(facts, paragraph.place),
+        ],
+        "propositionsordning": before_ballots,
+        "omrostningar": ballot_contexts,
     }
 
 
-def _changed_proposal(paragraph: ParagraphFacts) -> list[str]:
+def _describe_changed_proposal(paragraph: ParagraphFacts) -> list[str]:
     if paragraph.summoned_proposal is None:
         return []
     if not paragraph.proposal:
@@ -58,15 +61,15 @@ def _changed_proposal(paragraph: ParagraphFacts) -> list[str]:
     return [f"Förslaget har ändrats efter kallelsen och lyder vid sammanträdet: {clauses}."]
 
 
-def _ballot_data(facts: MinutesFacts, place: int, ballot: BallotFacts) -> dict[str, Any]:
+def _build_ballot_context(facts: MinutesFacts, place: int, ballot: BallotFacts) -> dict[str, Any]:
     """Return one ballot: what yes and no meant, who voted how, the result (rules K1, F14, F15)."""
     return {
-        "inledning": ballots.introduction(facts, place, ballot),
+        "inledning": ballots.describe_ballot_question(facts, place, ballot),
         "roster": [
             {"namn": row.name, "organisation": row.where, "rost": row.vote}
-            for row in ballots.vote_rows(facts, ballot)
+            for row in ballots.list_vote_rows(facts, ballot)
         ],
-        "resultat": ballots.result(facts, place, ballot).sentence,
+        "resultat": ballots.compute_result(facts, place, ballot).sentence,
     }
 
 
@@ -77,17 +80,21 @@ STATEMENT_WORDS = {
 _ANNEX = re.compile(r"bilaga \d+( [a-zåäö])?", re.IGNORECASE)
 
 
-def may_dissent(facts: MinutesFacts, place: int) -> list[Attendee]:
+def list_possible_dissenters(facts: MinutesFacts, place: int) -> list[Attendee]:
     """Return the people who took part in a §'s decision, and so may dissent (rule K2).
 
     They serve at the §, are not recused, and have not opted out of the decision.
     """
-    there = facts.table
-    found = [one for each in there.asked(place) for one in ballots.entitled(facts, place, each)]
-    return [person for person in facts.attendees if person in found]
+    table = facts.table
+    voters = [
+        voter
+        for question in table.questions_at(place)
+        for voter in ballots.list_voters(facts, place, question)
+    ]
+    return [person for person in facts.attendees if person in voters]
 
 
-def in_time(facts: MinutesFacts, notified_at: time) -> bool:
+def is_dissent_in_time(facts: MinutesFacts, notified_at: time) -> bool:
     """Return whether a dissent was notified during the meeting (rule K2).
 
     Always true for a meeting of several days, where a time alone does not identify the day.
@@ -95,55 +102,62 @@ def in_time(facts: MinutesFacts, notified_at: time) -> bool:
     if facts.hours.several_days:
         return True
     opened_at = facts.opened_at or time()
-    after = minutes_after(opened_at, notified_at)
-    end = minutes_after(opened_at, facts.closed_at) if facts.closed_at else None
-    return after is not None and (end is None or after <= end)
+    minutes_after_opening = minutes_between(opened_at, notified_at)
+    meeting_minutes = minutes_between(opened_at, facts.closed_at) if facts.closed_at else None
+    return minutes_after_opening is not None and (
+        meeting_minutes is None or minutes_after_opening <= meeting_minutes
+    )
 
 
 def dissent_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return the text of a §'s dissents: identical ones share a sentence, motivations follow."""
-    told: list[str] = []
-    done: set[int] = set()
+    lines: list[str] = []
+    seen_ids: set[int] = set()
     dissents = facts.at(place).deliberation.dissents
-    for one in dissents:
-        if one.id in done:
+    for dissent in dissents:
+        if dissent.id in seen_ids:
             continue
-        alike = [one, *(other for other in dissents if _alike(one, other))]
-        done |= {other.id for other in alike}
-        told += dissent_lines(facts, place, alike)
-    return told
+        group = [dissent, *(other for other in dissents if _can_share_sentence(dissent, other))]
+        seen_ids |= {other.id for other in group}
+        lines += dissent_lines(facts, place, group)
+    return lines
 
 
-def dissent_lines(facts: MinutesFacts, place: int, alike: Sequence[DissentFacts]) -> list[str]:
+def dissent_lines(facts: MinutesFacts, place: int, dissents: Sequence[DissentFacts]) -> list[str]:
     """Return one sentence for a group of identical dissents, then the first one's motivation."""
-    people = [one.attendee_id for one in alike]
-    favour = _in_favour(facts, place, alike[0], people)
-    sentence = f"{motions.names(facts, people)} reserverar sig mot beslutet{favour}."
-    return [sentence, *_motivation(alike[0])]
+    attendee_ids = [dissent.attendee_id for dissent in dissents]
+    favour = _describe_favoured_motion(facts, place, dissents[0], attendee_ids)
+    sentence = f"{motions.format_names(facts, attendee_ids)} reserverar sig mot beslutet{favour}."
+    return [sentence, *_format_motivation(dissents[0])]
 
 
-def _alike(one: DissentFacts, other: DissentFacts) -> bool:
+def _can_share_sentence(dissent: DissentFacts, other: DissentFacts) -> bool:
     """Return whether two dissents can share a sentence: same motion, and no motivations."""
     return (
-        one.id != other.id
-        and one.motion_id == other.motion_id
-        and not (one.motivation or other.motivation)
+        dissent.id != other.id
+        and dissent.motion_id == other.motion_id
+        and not (dissent.motivation or other.motivation)
     )
 
 
-def _in_favour(facts: MinutesFacts, place: int, one: DissentFacts, people: Sequence[int]) -> str:
-    standing = facts.at(place).deliberation.standing_motions
-    motion = next((motion for motion in standing if motion.id == one.motion_id), None)
+def _describe_favoured_motion(
+    facts: MinutesFacts, place: int, dissent: DissentFacts, attendee_ids: Sequence[int]
+) -> str:
+    standing_motions = facts.at(place).deliberation.standing_motions
+    motion = next((motion for motion in standing_motions if motion.id == dissent.motion_id), None)
     if motion is None:
         return ""
-    if set(people) <= set(motion.movers):
-        own = "sitt eget" if len(people) == 1 else "sitt gemensamma"
-        return f" till förmån för {own} yrkande"
-    return f" till förmån för {motions.owner(motions.names(facts, motion.movers))} yrkande"
+    if set(attendee_ids) <= set(motion.movers):
+        possessive = "sitt eget" if len(attendee_ids) == 1 else "sitt gemensamma"
+        return f" till förmån för {possessive} yrkande"
+    return (
+        " till förmån för "
+        f"{motions.to_genitive(motions.format_names(facts, motion.movers))} yrkande"
+    )
 
 
-def _motivation(one: DissentFacts) -> list[str]:
-    first, *rest = lines_of(one.motivation) or [""]
+def _format_motivation(dissent: DissentFacts) -> list[str]:
+    first, *rest = split_nonblank_lines(dissent.motivation) or [""]
     return [f"Motivering till reservationen: {first}", *rest] if first else []
 
 
@@ -158,34 +172,34 @@ def reservation_sentences(facts: MinutesFacts, place: int) -> list[str]:
 
 def reservation_heading(facts: MinutesFacts, place: int) -> str:
     """Return the heading for :func:`reservation_sentences`; abstaining is no dissent (K1)."""
-    others = [
+    non_participation = [
         *ballots.not_taking_part_sentences(facts, place),
         *ballots.abstention_sentences(facts, place),
     ]
     if not facts.at(place).deliberation.dissents:
-        return "Deltagande i beslutet" if others else ""
-    return "Reservationer och deltagande i beslutet" if others else "Reservationer"
+        return "Deltagande i beslutet" if non_participation else ""
+    return "Reservationer och deltagande i beslutet" if non_participation else "Reservationer"
 
 
 def statement_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return the lines of all statements and notes at a §."""
     return [
         line
-        for one in facts.at(place).deliberation.statements
-        for line in statement_lines(facts, one)
+        for statement in facts.at(place).deliberation.statements
+        for line in statement_lines(facts, statement)
     ]
 
 
-def statement_lines(facts: MinutesFacts, one: StatementFacts) -> Iterable[str]:
+def statement_lines(facts: MinutesFacts, statement: StatementFacts) -> Iterable[str]:
     """Return the lines of one statement: its kind and author, then its text."""
-    first, *rest = lines_of(one.text) or ["–"]
-    who = facts.attendee(one.attendee_id)
-    if one.kind is StatementKind.PARTICULAR:
-        lead = f"{who.name} lämnar ett särskilt yttrande" if who else "Särskilt yttrande"
-        if who and not rest and _ANNEX.fullmatch(first.rstrip(".")):
+    first, *rest = split_nonblank_lines(statement.text) or ["–"]
+    author = facts.attendee(statement.attendee_id)
+    if statement.kind is StatementKind.PARTICULAR:
+        lead = f"{author.name} lämnar ett särskilt yttrande" if author else "Särskilt yttrande"
+        if author and not rest and _ANNEX.fullmatch(first.rstrip(".")):
             return [f"{lead}, {first[:1].lower()}{first[1:].rstrip('.')}."]
         return [f"{lead}: {first}", *rest]
-    lead = f"{who.name} lämnar en protokollsanteckning" if who else "Protokollsanteckning"
+    lead = f"{author.name} lämnar en protokollsanteckning" if author else "Protokollsanteckning"
     return [f"{lead}: {first}", *rest]
 
 
@@ -211,151 +225,175 @@ class Act:
     id: int = 0
 
 
-def acts(facts: MinutesFacts, place: int) -> list[Act]:
+def list_acts(facts: MinutesFacts, place: int) -> list[Act]:
     """Return everything that happened at a §, withdrawn motions too, as the minutes order it."""
-    happened = facts.at(place).deliberation
-    things: list[Thing] = [
-        *happened.motions,
-        *happened.in_turn,
-        *happened.dissents,
-        *happened.statements,
+    deliberation = facts.at(place).deliberation
+    entries: list[ActFacts] = [
+        *deliberation.motions,
+        *deliberation.in_turn,
+        *deliberation.dissents,
+        *deliberation.statements,
     ]
-    found = [
-        Act(ACT_WORDS[one.part], act_words(facts, place, one), one.part, one.id) for one in things
+    recorded_acts = [
+        Act(ACT_WORDS[act.part], describe_act(facts, place, act), act.part, act.id)
+        for act in entries
     ]
-    out = [Act("Deltar inte", text) for text in ballots.outside_decision(facts, place)]
-    apart = [
-        Act("Deltar inte", ballots.aside_sentence([person.name], question), id=person.id)
+    whole_opt_outs = [
+        Act("Deltar inte", text) for text in ballots.describe_whole_opt_outs(facts, place)
+    ]
+    question_opt_outs = [
+        Act("Deltar inte", ballots.describe_opt_out([person.name], question), id=person.id)
         for person in facts.attendees
-        for question in ballots.aside(person, place)
+        for question in ballots.list_opted_out_questions(person, place)
     ]
-    return [*found, *out, *apart]
+    return [*recorded_acts, *whole_opt_outs, *question_opt_outs]
 
 
-def act_words(facts: MinutesFacts, place: int, thing: Thing) -> str:
+def describe_act(facts: MinutesFacts, place: int, act: ActFacts) -> str:
     """Return one motion, question, ballot, dissent or statement in a few sentences."""
-    if isinstance(thing, MotionFacts):
-        if thing.withdrawn:
-            return motions.withdrawn_sentence(facts, thing)
-        return motions.motion_sentence(facts, place, thing)
-    if isinstance(thing, PropositionFacts):
-        return _put(facts, place, thing)
-    if isinstance(thing, BallotFacts):
-        return _ballot(facts, place, thing)
-    if isinstance(thing, DissentFacts):
-        return "\n".join(dissent_lines(facts, place, [thing]))
-    return "\n".join(statement_lines(facts, thing))
+    if isinstance(act, MotionFacts):
+        if act.withdrawn:
+            return motions.withdrawn_sentence(facts, act)
+        return motions.motion_sentence(facts, place, act)
+    if isinstance(act, PropositionFacts):
+        return _describe_proposition(facts, place, act)
+    if isinstance(act, BallotFacts):
+        return _describe_ballot(facts, place, act)
+    if isinstance(act, DissentFacts):
+        return "\n".join(dissent_lines(facts, place, [act]))
+    return "\n".join(statement_lines(facts, act))
 
 
-def _put(facts: MinutesFacts, place: int, thing: PropositionFacts) -> str:
-    put = facts.at(place).deliberation.propositions
-    if thing in put:
-        return options.proposition_sentences(facts, place)[put.index(thing)]
-    return options.word_proposition(facts, facts.at(place), thing)
+def _describe_proposition(facts: MinutesFacts, place: int, proposition: PropositionFacts) -> str:
+    propositions = facts.at(place).deliberation.propositions
+    if proposition in propositions:
+        return options.proposition_sentences(facts, place)[propositions.index(proposition)]
+    return options.word_proposition(facts, facts.at(place), proposition)
 
 
-def _ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> str:
-    votes = ", ".join(f"{row.name} {row.vote.lower()}" for row in ballots.vote_rows(facts, ballot))
-    told = [
-        ballots.introduction(facts, place, ballot),
-        ballots.result(facts, place, ballot).sentence,
+def _describe_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> str:
+    votes = ", ".join(
+        f"{row.name} {row.vote.lower()}" for row in ballots.list_vote_rows(facts, ballot)
+    )
+    sentences = [
+        ballots.describe_ballot_question(facts, place, ballot),
+        ballots.compute_result(facts, place, ballot).sentence,
     ]
-    return " ".join(filter(None, [*told, f"({votes})" if votes else ""]))
+    return " ".join(filter(None, [*sentences, f"({votes})" if votes else ""]))
 
 
-def deliberation_problems(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
+def check_deliberation(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
     """Yield what is missing or wrong in a §'s motions, ballots and dissents (rules K1, K2, K6)."""
-    if one.deliberation == NOTHING:
+    if paragraph.deliberation == NO_DELIBERATION:
         return
-    yield from _motions(facts, one)
-    several = len(one.deliberation.ballots) > 1
-    for number, ballot in enumerate(one.deliberation.ballots, start=1):
-        which = f"omröstning {number}" if several else "omröstningen"
-        yield from _ballot_problems(facts, one, ballot, which)
-    yield from _not_taking_part(facts, one)
-    for dissent in one.deliberation.dissents:
-        yield from _dissent(facts, one, dissent)
+    yield from _check_movers(facts, paragraph)
+    has_several = len(paragraph.deliberation.ballots) > 1
+    for number, ballot in enumerate(paragraph.deliberation.ballots, start=1):
+        ballot_name = f"omröstning {number}" if has_several else "omröstningen"
+        yield from _check_ballot(facts, paragraph, ballot, ballot_name)
+    yield from _check_non_participants(facts, paragraph)
+    for dissent in paragraph.deliberation.dissents:
+        yield from _check_dissent(facts, paragraph, dissent)
 
 
-def _motions(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
-    standing = one.deliberation.standing_motions
-    may = {person.id for person in motions.may_move(facts.table, one.place)}
-    wrong = {key for motion in standing for key in motion.movers} - may
-    for name in facts.names(wrong):
+def _check_movers(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
+    standing_motions = paragraph.deliberation.standing_motions
+    allowed_ids = {
+        person.id for person in motions.list_possible_movers(facts.table, paragraph.place)
+    }
+    invalid_ids = {
+        mover_id for motion in standing_motions for mover_id in motion.movers
+    } - allowed_ids
+    for name in facts.names(invalid_ids):
         sentence = f"{name} har ett yrkande men tjänstgör inte vid ärendet."
-        yield one.problem("mover_not_serving", f"{sentence} Rätta närvaron eller yrkandet.")
+        yield paragraph.problem("mover_not_serving", f"{sentence} Rätta närvaron eller yrkandet.")
 
 
-def _ballot_problems(
-    facts: MinutesFacts, one: ParagraphFacts, ballot: BallotFacts, which: str
+def _check_ballot(
+    facts: MinutesFacts, paragraph: ParagraphFacts, ballot: BallotFacts, ballot_name: str
 ) -> Iterator[Problem]:
-    found = ballots.result(facts, one.place, ballot)
-    if found.given == 0:
-        yield one.problem("ballot_empty", f"{which} saknar röster. Anteckna dem eller ta bort.")
-    elif found.undecided:
-        yield one.problem("ballot_tied", f"{which} slutade lika. {tie_words(ballot)}")
-    if ballots.chair_abstains_at_tie(facts, one.place, ballot):
-        yield one.problem(
+    outcome = ballots.compute_result(facts, paragraph.place, ballot)
+    if outcome.given == 0:
+        yield paragraph.problem(
+            "ballot_empty", f"{ballot_name} saknar röster. Anteckna dem eller ta bort."
+        )
+    elif outcome.undecided:
+        yield paragraph.problem(
+            "ballot_tied", f"{ballot_name} slutade lika. {describe_tie_action(ballot)}"
+        )
+    if ballots.chair_abstains_at_tie(facts, paragraph.place, ballot):
+        yield paragraph.problem(
             "chair_abstains",
-            f"{which} slutade lika, och då kan ordföranden inte avstå. Ange ordförandens röst.",
+            (
+                f"{ballot_name} slutade lika, och då kan ordföranden inte avstå. Ange "
+                "ordförandens röst."
+            ),
         )
-    if ballots.too_many(facts, one.place, ballot):
-        yield one.problem(
+    if ballots.has_too_many_votes(facts, paragraph.place, ballot):
+        yield paragraph.problem(
             "ballot_too_many",
-            f"{which} har fler röster än det finns röstande. Rätta rösterna eller närvaron.",
+            f"{ballot_name} har fler röster än det finns röstande. Rätta rösterna eller närvaron.",
         )
-    yield from _voters(facts, one, ballot, which)
+    yield from _check_voters(facts, paragraph, ballot, ballot_name)
 
 
-def tie_words(ballot: BallotFacts) -> str:
+def describe_tie_action(ballot: BallotFacts) -> str:
     """Return the instruction for a tie: enter the lot or the casting vote (rule F14)."""
     if ballot.kind is BallotKind.ELECTION:
         return "Ange vem lotten föll på."
     return "Ange ordförandens utslagsröst."
 
 
-def _voters(
-    facts: MinutesFacts, one: ParagraphFacts, ballot: BallotFacts, which: str
+def _check_voters(
+    facts: MinutesFacts, paragraph: ParagraphFacts, ballot: BallotFacts, ballot_name: str
 ) -> Iterator[Problem]:
     """Check that every voter serves at the §, and that everyone serving voted (rule K6)."""
-    missing = [p.name for p in ballots.without_vote(facts, one.place, ballot)]
-    if missing and ballot.votes:
-        yield one.problem(
+    missing_names = [p.name for p in ballots.list_missing_voters(facts, paragraph.place, ballot)]
+    if missing_names and ballot.votes:
+        yield paragraph.problem(
             "vote_missing",
-            f"i {which} saknas hur {join_words(missing)} röstade. Ange ja, nej eller avstår.",
+            (
+                f"i {ballot_name} saknas hur {join_words(missing_names)} röstade. Ange ja, nej "
+                "eller avstår."
+            ),
         )
-    wrong = [p.name for p in ballots.not_entitled(facts, one.place, ballot)]
-    if wrong:
-        votes = "en röst" if len(wrong) == 1 else "röster"
-        yield one.problem(
+    ineligible_names = [
+        p.name for p in ballots.list_ineligible_voters(facts, paragraph.place, ballot)
+    ]
+    if ineligible_names:
+        votes = "en röst" if len(ineligible_names) == 1 else "röster"
+        yield paragraph.problem(
             "vote_not_serving",
-            f"i {which} har {join_words(wrong)} {votes} men deltar inte i beslutet. Rätta närvaron "
+            f"i {ballot_name} har {join_words(ineligible_names)} {votes} men deltar inte i "
+            "beslutet. Rätta närvaron "
             "eller rösterna.",
         )
 
 
-def _not_taking_part(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
-    serving = {person.id for person in facts.table.servers(one.place)}
-    for name in facts.names(set(one.deliberation.not_taking_part) - serving):
-        yield one.problem(
+def _check_non_participants(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
+    serving_ids = {person.id for person in facts.table.servers(paragraph.place)}
+    for name in facts.names(set(paragraph.deliberation.not_taking_part) - serving_ids):
+        yield paragraph.problem(
             "not_taking_part_absent",
             f"{name} har markeringen Deltar inte i beslutet men tjänstgör inte vid ärendet. "
             "Rätta närvaron eller ta bort markeringen.",
         )
 
 
-def _dissent(facts: MinutesFacts, one: ParagraphFacts, dissent: DissentFacts) -> Iterator[Problem]:
+def _check_dissent(
+    facts: MinutesFacts, paragraph: ParagraphFacts, dissent: DissentFacts
+) -> Iterator[Problem]:
     """Check that the dissenter took part, and dissented before the meeting closed (rule K2)."""
     person = facts.attendee(dissent.attendee_id)
     name = person.name if person else "–"
-    if person not in may_dissent(facts, one.place):
-        yield one.problem(
+    if person not in list_possible_dissenters(facts, paragraph.place):
+        yield paragraph.problem(
             "dissent_not_taking_part",
             f"{name} har reserverat sig men deltog inte i beslutet. Rätta närvaron eller ta bort "
             "reservationen.",
         )
-    if not in_time(facts, dissent.notified_at):
-        yield one.problem(
+    if not is_dissent_in_time(facts, dissent.notified_at):
+        yield paragraph.problem(
             "dissent_late",
             f"{name} reserverade sig utanför sammanträdets tid. Rätta klockslaget eller ta bort "
             "reservationen.",

@@ -13,7 +13,7 @@ from math import ceil
 from app.association.organisation.domain import strip_abbreviation
 from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.minutes.domain import options
-from app.meetings.minutes.domain.facts import BallotFacts, MinutesFacts, about
+from app.meetings.minutes.domain.facts import BallotFacts, MinutesFacts, format_question_suffix
 from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.terms import BallotKind, ChangeKind, Choice, Majority
 
@@ -32,7 +32,7 @@ _SHARES = {
 
 
 @dataclass(frozen=True, slots=True)
-class Result:
+class BallotResult:
     """A ballot's result; on a tie ``passed`` and ``winner`` await a casting vote or a lot.
 
     In an election ``passed`` says whether somebody is elected, and ``yes`` is the votes cast.
@@ -58,31 +58,31 @@ class Result:
         return self.tie and self.passed is None
 
 
-def entitled(facts: MinutesFacts, place: int, question: str = "") -> list[Attendee]:
+def list_voters(facts: MinutesFacts, place: int, question: str = "") -> list[Attendee]:
     """Return who may vote at a §, or on one question in it: those serving and taking part.
 
     A recused person does not serve (rule K12); guests and co-opted people never do (rule K10).
     """
-    found = facts.table.serving(place, question)
-    out = facts.at(place).deliberation.not_taking_part
-    people = [service.person for service in found if service.person.id not in out]
-    return [person for person in people if question not in aside(person, place)]
+    services = facts.table.serving(place, question)
+    opted_out_ids = facts.at(place).deliberation.not_taking_part
+    people = [service.person for service in services if service.person.id not in opted_out_ids]
+    return [person for person in people if question not in list_opted_out_questions(person, place)]
 
 
-def aside(person: Attendee, place: int) -> list[str]:
+def list_opted_out_questions(person: Attendee, place: int) -> list[str]:
     """Return the questions of a § in which the person takes no part in the decision (rule K1)."""
-    kept = [c for c in person.changes if c.kind is ChangeKind.ASIDE and c.first == place]
-    return [change.question for change in kept]
+    opt_outs = [c for c in person.changes if c.kind is ChangeKind.ASIDE and c.first == place]
+    return [change.question for change in opt_outs]
 
 
-def result(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Result:
+def compute_result(facts: MinutesFacts, place: int, ballot: BallotFacts) -> BallotResult:
     """Compute a ballot's result, with its sentence for the minutes (rules K1, F14, F15)."""
     if ballot.kind is BallotKind.ELECTION:
-        return _election(ballot)
-    return _question(facts, place, ballot)
+        return _compute_election_result(ballot)
+    return _compute_question_result(facts, place, ballot)
 
 
-def _choices(ballot: BallotFacts) -> Counter[Choice]:
+def _count_choices(ballot: BallotFacts) -> Counter[Choice]:
     """Count yes, no and abstain: from an open ballot's votes or a secret one's totals."""
     if ballot.secret:
         counts = (ballot.yes_count, ballot.no_count, ballot.abstain_count)
@@ -90,24 +90,28 @@ def _choices(ballot: BallotFacts) -> Counter[Choice]:
     return Counter(choice for _, choice in ballot.votes)
 
 
-def _question(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Result:
-    votes = _choices(ballot)
+def _compute_question_result(facts: MinutesFacts, place: int, ballot: BallotFacts) -> BallotResult:
+    votes = _count_choices(ballot)
     yes, no, abstains = (votes[choice] for choice in Choice)
-    need = _needed(facts, place, ballot)
-    tie = need is None and yes == no and yes + no + abstains > 0
-    passed = _passed(ballot, yes, no, abstains, need)
-    yes_side, no_side = word_sides(facts, place, ballot)
-    won = yes_side if passed else no_side
-    winner = won.means if passed is not None else ""
-    told = [f"Resultat: {tally(yes, no, abstains)}."]
-    told += _qualified(facts, place, ballot, need, reached=bool(passed))
-    told += _cast(ballot) if tie else []
+    required_yes = _compute_required_yes(facts, place, ballot)
+    tie = required_yes is None and yes == no and yes + no + abstains > 0
+    passed = _has_passed(ballot, yes, no, abstains, required_yes)
+    yes_side, no_side = describe_sides(facts, place, ballot)
+    winning_side = yes_side if passed else no_side
+    winner = winning_side.means if passed is not None else ""
+    sentences = [f"Resultat: {format_tally(yes, no, abstains)}."]
+    sentences += _describe_qualified_majority(
+        facts, place, ballot, required_yes, reached=bool(passed)
+    )
+    sentences += _describe_casting_vote(ballot) if tie else []
     if winner:
-        told.append(f"{strip_abbreviation(facts.body_name)} har därmed beslutat {won.decided}.")
-    return Result(yes, no, abstains, passed, tie, winner, " ".join(told))
+        sentences.append(
+            f"{strip_abbreviation(facts.body_name)} har därmed beslutat {winning_side.decided}."
+        )
+    return BallotResult(yes, no, abstains, passed, tie, winner, " ".join(sentences))
 
 
-def word_sides(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list[options.Wording]:
+def describe_sides(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list[options.Wording]:
     """Return the wording for yes and for no; a custom label never changes what was decided."""
     paragraph = facts.at(place)
     question = options.find_question(paragraph, ballot.yes, ballot.no)
@@ -122,101 +126,116 @@ def word_sides(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list[opt
     return sides
 
 
-def _passed(ballot: BallotFacts, yes: int, no: int, abstains: int, need: int | None) -> bool | None:
+def _has_passed(
+    ballot: BallotFacts, yes: int, no: int, abstains: int, required_yes: int | None
+) -> bool | None:
     if yes + no + abstains == 0:
         return None
-    if need is not None:
-        return yes >= need
+    if required_yes is not None:
+        return yes >= required_yes
     if yes != no:
         return yes > no
     return None if ballot.casting is None else ballot.casting is Choice.YES  # rule F14
 
 
-def tally(yes: int, no: int, abstains: int) -> str:
+def format_tally(yes: int, no: int, abstains: int) -> str:
     """Return "5 ja, 3 nej, 1 avstår"."""
     return f"{yes} ja, {no} nej" + (f", {abstains} avstår" if abstains else "")
 
 
-def _needed(facts: MinutesFacts, place: int, ballot: BallotFacts) -> int | None:
+def _compute_required_yes(facts: MinutesFacts, place: int, ballot: BallotFacts) -> int | None:
     """Return how many yes a qualified majority needs; None for a simple one (rule F15)."""
     share = _SHARES.get(ballot.majority)
-    return None if share is None else max(1, ceil(share * voters(facts, place, ballot)))
+    return None if share is None else max(1, ceil(share * count_voters(facts, place, ballot)))
 
 
-def voters(facts: MinutesFacts, place: int, ballot: BallotFacts) -> int:
+def count_voters(facts: MinutesFacts, place: int, ballot: BallotFacts) -> int:
     """Return how many may vote in a ballot."""
-    return len(entitled(facts, place, ballot.question))
+    return len(list_voters(facts, place, ballot.question))
 
 
-def _qualified(
-    facts: MinutesFacts, place: int, ballot: BallotFacts, need: int | None, *, reached: bool
+def _describe_qualified_majority(
+    facts: MinutesFacts, place: int, ballot: BallotFacts, required_yes: int | None, *, reached: bool
 ) -> list[str]:
-    if need is None:
+    if required_yes is None:
         return []
-    number = voters(facts, place, ballot)
-    votes = f"{need} ja-röst" if need == 1 else f"{need} ja-röster"
+    voter_count = count_voters(facts, place, ballot)
+    votes = f"{required_yes} ja-röst" if required_yes == 1 else f"{required_yes} ja-röster"
     share = {
-        Majority.TWO_THIRDS: f"två tredjedelar av de {number} närvarande röstberättigade",
-        Majority.THREE_QUARTERS: f"tre fjärdedelar av de {number} närvarande röstberättigade",
-        Majority.UNANIMOUS: f"att alla {number} närvarande röstberättigade är eniga",
+        Majority.TWO_THIRDS: f"två tredjedelar av de {voter_count} närvarande röstberättigade",
+        Majority.THREE_QUARTERS: f"tre fjärdedelar av de {voter_count} närvarande röstberättigade",
+        Majority.UNANIMOUS: f"att alla {voter_count} närvarande röstberättigade är eniga",
     }[ballot.majority]
-    done = "Kravet är uppfyllt." if reached else "Kravet är inte uppfyllt."
-    return [f"För bifall krävs {share}, det vill säga {votes}. {done}"]
+    verdict = "Kravet är uppfyllt." if reached else "Kravet är inte uppfyllt."
+    return [f"För bifall krävs {share}, det vill säga {votes}. {verdict}"]
 
 
-def _cast(ballot: BallotFacts) -> list[str]:
-    told = ["Vid lika röstetal avgör ordförandens utslagsröst."]
-    return told + (
+def _describe_casting_vote(ballot: BallotFacts) -> list[str]:
+    sentences = ["Vid lika röstetal avgör ordförandens utslagsröst."]
+    return sentences + (
         [f"Ordföranden röstar {CHOICE_WORDS[ballot.casting].lower()}."] if ballot.casting else []
     )
 
 
-def _election(ballot: BallotFacts) -> Result:
-    votes = sum(one.votes for one in ballot.candidates)
+def _compute_election_result(ballot: BallotFacts) -> BallotResult:
+    votes = sum(candidate.votes for candidate in ballot.candidates)
     blank = (ballot.abstain_count or 0) if ballot.secret else 0
-    top = max((one.votes for one in ballot.candidates), default=0)
-    first = tuple(one.name for one in ballot.candidates if one.votes == top and top > 0)
-    tie = len(first) > 1
-    lot = ballot.lot_fell_on if ballot.lot_fell_on in first else ""
-    winner = lot if tie else next(iter(first), "")
-    told = [f"Resultat: {_candidates(ballot, blank)}."] if ballot.candidates else []
+    top_votes = max((candidate.votes for candidate in ballot.candidates), default=0)
+    leaders = tuple(
+        candidate.name
+        for candidate in ballot.candidates
+        if candidate.votes == top_votes and top_votes > 0
+    )
+    tie = len(leaders) > 1
+    lot = ballot.lot_fell_on if ballot.lot_fell_on in leaders else ""
+    winner = lot if tie else next(iter(leaders), "")
+    sentences = (
+        [f"Resultat: {_format_candidate_votes(ballot, blank)}."] if ballot.candidates else []
+    )
     if tie:
-        fell = f", som utfaller på {lot}" if lot else ""
-        told.append(f"Vid lika röstetal avgörs valet genom lottning{fell}.")
+        lot_text = f", som utfaller på {lot}" if lot else ""
+        sentences.append(f"Vid lika röstetal avgörs valet genom lottning{lot_text}.")
     if winner:
-        told.append(f"{winner} är därmed vald.")
+        sentences.append(f"{winner} är därmed vald.")
     passed = True if winner else None
-    return Result(votes, 0, blank, passed, tie, winner, " ".join(told), first if tie else ())
+    return BallotResult(
+        votes, 0, blank, passed, tie, winner, " ".join(sentences), leaders if tie else ()
+    )
 
 
-def _candidates(ballot: BallotFacts, blank: int) -> str:
-    told = [f"{name} {votes}" for name, votes in _by_votes(ballot)]
+def _format_candidate_votes(ballot: BallotFacts, blank: int) -> str:
+    parts = [f"{name} {votes}" for name, votes in _rank_candidates(ballot)]
     if blank:
-        told.append(pluralize(blank, "1 blank sedel", "blanka sedlar"))
-    return ", ".join(told)
+        parts.append(pluralize(blank, "1 blank sedel", "blanka sedlar"))
+    return ", ".join(parts)
 
 
-def _by_votes(ballot: BallotFacts) -> list[tuple[str, str]]:
+def _rank_candidates(ballot: BallotFacts) -> list[tuple[str, str]]:
     """Return (name, "4 röster") for each candidate, the most votes first."""
-    ordered = sorted(ballot.candidates, key=lambda one: -one.votes)
-    return [(one.name, pluralize(one.votes, "1 röst", "röster")) for one in ordered]
+    ordered = sorted(ballot.candidates, key=lambda candidate: -candidate.votes)
+    return [
+        (candidate.name, pluralize(candidate.votes, "1 röst", "röster")) for candidate in ordered
+    ]
 
 
 def chair_abstains_at_tie(facts: MinutesFacts, place: int, ballot: BallotFacts) -> bool:
     """Return whether the chair abstained in a tied ballot, which is not allowed (rule K1)."""
     chair = facts.table.chair(place, ballot.question)
-    mine = chair is not None and (chair.id, Choice.ABSTAINS) in ballot.votes
-    return mine and not ballot.secret and result(facts, place, ballot).tie
+    chair_abstained = chair is not None and (chair.id, Choice.ABSTAINS) in ballot.votes
+    return chair_abstained and not ballot.secret and compute_result(facts, place, ballot).tie
 
 
-def introduction(facts: MinutesFacts, place: int, ballot: BallotFacts) -> str:
+def describe_ballot_question(facts: MinutesFacts, place: int, ballot: BallotFacts) -> str:
     """Return the minutes' introduction to a ballot: how it is held and what votes mean."""
     if ballot.kind is BallotKind.ELECTION:
-        how = "med slutna sedlar" if ballot.secret else "genom öppen omröstning"
-        return f"Valet{about(ballot.question)} sker {how}."
-    how = f"{'Sluten votering' if ballot.secret else 'Votering'} begärs{about(ballot.question)}"
-    yes, no = (side.means or "–" for side in word_sides(facts, place, ballot))
-    return f"{how} och verkställs. Ja-röst innebär {yes}; nej-röst innebär {no}."
+        method_text = "med slutna sedlar" if ballot.secret else "genom öppen omröstning"
+        return f"Valet{format_question_suffix(ballot.question)} sker {method_text}."
+    method_text = (
+        f"{'Sluten votering' if ballot.secret else 'Votering'} "
+        f"begärs{format_question_suffix(ballot.question)}"
+    )
+    yes, no = (side.means or "–" for side in describe_sides(facts, place, ballot))
+    return f"{method_text} och verkställs. Ja-röst innebär {yes}; nej-röst innebär {no}."
 
 
 @dataclass(frozen=True, slots=True)
@@ -228,11 +247,14 @@ class VoteRow:
     vote: str
 
 
-def vote_rows(facts: MinutesFacts, ballot: BallotFacts) -> list[VoteRow]:
+def list_vote_rows(facts: MinutesFacts, ballot: BallotFacts) -> list[VoteRow]:
     """Return the table of a ballot in the order of the roster; a secret question has none."""
     if ballot.kind is BallotKind.ELECTION:
-        where = {person.name: person.where for person in facts.attendees}
-        return [VoteRow(name, where.get(name, ""), votes) for name, votes in _by_votes(ballot)]
+        organisations_by_name = {person.name: person.where for person in facts.attendees}
+        return [
+            VoteRow(name, organisations_by_name.get(name, ""), votes)
+            for name, votes in _rank_candidates(ballot)
+        ]
     choices = {} if ballot.secret else dict(ballot.votes)
     return [
         VoteRow(person.name, person.where, CHOICE_WORDS[choices[person.id]])
@@ -247,58 +269,60 @@ _ORDINALS = ("första", "andra", "tredje", "fjärde", "femte", "sjätte")
 def abstention_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return sentences naming who abstained in each open ballot of a § (K1)."""
     ballots = facts.at(place).deliberation.ballots
-    told = []
-    for at, ballot in enumerate(ballots):
-        found = facts.names({key for key, choice in ballot.votes if choice is Choice.ABSTAINS})
-        where = f" i den {_ordinal(at)} voteringen" if len(ballots) > 1 else ""
-        if found:
-            told.append(f"{join_words(found)} avstår från att rösta{where}.")
-    return told
+    sentences = []
+    for index, ballot in enumerate(ballots):
+        names = facts.names(
+            {attendee_id for attendee_id, choice in ballot.votes if choice is Choice.ABSTAINS}
+        )
+        ballot_text = f" i den {_format_ordinal(index)} voteringen" if len(ballots) > 1 else ""
+        if names:
+            sentences.append(f"{join_words(names)} avstår från att rösta{ballot_text}.")
+    return sentences
 
 
-def _ordinal(at: int) -> str:
-    return _ORDINALS[at] if at < len(_ORDINALS) else f"{at + 1}:e"
+def _format_ordinal(index: int) -> str:
+    return _ORDINALS[index] if index < len(_ORDINALS) else f"{index + 1}:e"
 
 
 def not_taking_part_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return sentences naming who takes no part in a §'s decision; not abstentions (K1)."""
-    apart: dict[str, list[str]] = {}
+    names_by_question: dict[str, list[str]] = {}
     for person in facts.attendees:
-        for question in aside(person, place):
-            apart.setdefault(question, []).append(person.name)
+        for question in list_opted_out_questions(person, place):
+            names_by_question.setdefault(question, []).append(person.name)
     return [
-        *outside_decision(facts, place),
-        *(aside_sentence(people, question) for question, people in apart.items()),
+        *describe_whole_opt_outs(facts, place),
+        *(describe_opt_out(people, question) for question, people in names_by_question.items()),
     ]
 
 
-def outside_decision(facts: MinutesFacts, place: int) -> list[str]:
+def describe_whole_opt_outs(facts: MinutesFacts, place: int) -> list[str]:
     """Return a sentence naming who takes no part in the whole decision of a §, if anybody."""
-    found = facts.names(facts.at(place).deliberation.not_taking_part)
-    return [aside_sentence(found)] if found else []
+    names = facts.names(facts.at(place).deliberation.not_taking_part)
+    return [describe_opt_out(names)] if names else []
 
 
-def aside_sentence(people: Sequence[str], question: str = "") -> str:
+def describe_opt_out(names: Sequence[str], question: str = "") -> str:
     """Return "Karin Wallmark deltar inte i beslutet i frågan om lokalen."."""
-    return f"{join_words(people)} deltar inte i beslutet{about(question)}."
+    return f"{join_words(names)} deltar inte i beslutet{format_question_suffix(question)}."
 
 
-def without_vote(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list[Attendee]:
+def list_missing_voters(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list[Attendee]:
     """Return who serves and takes part but has no vote in an open ballot (rule K6)."""
     if ballot.secret or ballot.kind is BallotKind.ELECTION:
         return []
-    voted = {key for key, _ in ballot.votes}
-    may = entitled(facts, place, ballot.question)
-    return [person for person in may if person.id not in voted]
+    voted_ids = {attendee_id for attendee_id, _ in ballot.votes}
+    voters = list_voters(facts, place, ballot.question)
+    return [person for person in voters if person.id not in voted_ids]
 
 
-def not_entitled(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list[Attendee]:
+def list_ineligible_voters(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list[Attendee]:
     """Return who has a vote without serving at the place, or takes no part in the decision."""
-    may = {person.id for person in entitled(facts, place, ballot.question)}
-    wrong = {key for key, _ in ballot.votes} - may
-    return [person for person in facts.attendees if person.id in wrong]
+    voter_ids = {person.id for person in list_voters(facts, place, ballot.question)}
+    ineligible_ids = {attendee_id for attendee_id, _ in ballot.votes} - voter_ids
+    return [person for person in facts.attendees if person.id in ineligible_ids]
 
 
-def too_many(facts: MinutesFacts, place: int, ballot: BallotFacts) -> bool:
+def has_too_many_votes(facts: MinutesFacts, place: int, ballot: BallotFacts) -> bool:
     """Return whether more votes were counted than there are voters."""
-    return result(facts, place, ballot).given > voters(facts, place, ballot)
+    return compute_result(facts, place, ballot).given > count_voters(facts, place, ballot)

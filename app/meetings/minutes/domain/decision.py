@@ -91,7 +91,7 @@ class _Parts:
 
     def __init__(self, draft: Draft) -> None:
         self.draft, self.ruling = draft, draft.ruling
-        typed = {clause.key: [_printed(clause)] for clause in draft.clauses}
+        typed = {clause.key: [_to_printed_clause(clause)] for clause in draft.clauses}
         typed[RULING_KEY] = _ruling_clauses(draft.ruling)
         self.clauses = {key: typed[key] for key in draft.parts}
         self.open = list(draft.parts)
@@ -101,13 +101,15 @@ class _Parts:
         self, keys: Sequence[int], clauses: list[Clause], ruling: MatterRuling | None
     ) -> None:
         """Replace those of the given parts that are open with clauses, at the first one."""
-        chosen = [key for key in self.open if not keys or key in keys]
+        replaced_keys = [key for key in self.open if not keys or key in keys]
         if not keys and not self.clauses and not self.leading:
             self.leading = clauses
-        for key in chosen:
-            self.clauses[key] = clauses if key == chosen[0] else []
+        for key in replaced_keys:
+            self.clauses[key] = clauses if key == replaced_keys[0] else []
             self.open.remove(key)
-        if RULING_KEY in chosen or (not keys and self.draft.ruling is None and not self.ruling):
+        if RULING_KEY in replaced_keys or (
+            not keys and self.draft.ruling is None and not self.ruling
+        ):
             self.ruling = ruling
 
     def list_clauses(self) -> list[Clause]:
@@ -115,7 +117,7 @@ class _Parts:
 
 
 @cached_by_paragraph
-def decide(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision:
+def compute_decision(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision:
     """Compute what a § decides. It follows the winner of each question (rules K3, DEC)."""
     draft, standing = paragraph.draft, questions.find_standing(facts, paragraph)
     postponements = _list_postponements(draft, standing)
@@ -133,10 +135,12 @@ def decide(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision:
     if source := _TAKES_NOTE.get(draft.outcome):
         parts.replace([RULING_KEY], [], None)
         added.append(Clause(endings.outcome_clause(Ending(draft.outcome)), source))
-    last = [_printed(clause) for clause in draft.clauses if clause.key not in draft.parts]
-    last.sort(key=lambda clause: clause.source is ClauseSource.ASSIGNMENT)
+    trailing_clauses = [
+        _to_printed_clause(clause) for clause in draft.clauses if clause.key not in draft.parts
+    ]
+    trailing_clauses.sort(key=lambda clause: clause.source is ClauseSource.ASSIGNMENT)
     immediate = [Clause(endings.IMMEDIATE_CLAUSE, ClauseSource.IMMEDIATE)] * paragraph.at_once
-    clauses = (*parts.list_clauses(), *added, *last, *immediate)
+    clauses = (*parts.list_clauses(), *added, *trailing_clauses, *immediate)
     return Decision(
         clauses=clauses,
         ending=_find_ending(facts, paragraph, standing, postponements),
@@ -145,11 +149,11 @@ def decide(facts: MinutesFacts, paragraph: ParagraphFacts) -> Decision:
         standing=standing,
         replaces_all=set_aside or standing.rejected,
         has_ruling_part=draft.ruling is not None,
-        digest=_digest(facts, paragraph, clauses, standing),
+        digest=_compute_digest(facts, paragraph, clauses, standing),
     )
 
 
-def _printed(clause: DraftClause) -> Clause:
+def _to_printed_clause(clause: DraftClause) -> Clause:
     return Clause(clause.text, clause.source, clause.key)
 
 
@@ -164,9 +168,9 @@ def _motion_clauses(motion: MotionFacts) -> list[Clause]:
 def _list_postponements(draft: Draft, standing: Standing) -> tuple[Postponement, ...]:
     """List the postponements, adopted motions first; one of the whole matter excludes others."""
     moved = [Postponement(motions.ending_of(m), m.keys) for m in standing.postponing]
-    every = (*moved, *draft.postponements)
-    whole = [postponement for postponement in every if not postponement.keys]
-    return tuple(whole[:1]) or every
+    all_postponements = (*moved, *draft.postponements)
+    whole = [postponement for postponement in all_postponements if not postponement.keys]
+    return tuple(whole[:1]) or all_postponements
 
 
 def _postpone(parts: _Parts, paragraph: ParagraphFacts, postponement: Postponement) -> None:
@@ -212,7 +216,7 @@ def _find_ending(
     return Ending(Outcome.DECIDED if chosen is Outcome.NONE and is_answered else chosen)
 
 
-def _digest(
+def _compute_digest(
     facts: MinutesFacts, paragraph: ParagraphFacts, clauses: Iterable[Clause], standing: Standing
 ) -> str:
     """Hash the decision's texts and winners, without motion ids, which change on import."""
@@ -220,7 +224,7 @@ def _digest(
     texts = [clause.text for clause in clauses if clause.source not in incidental]
     winners = [str(answer.winner.kind) for answer in standing.answers]
     elected = [
-        ballots.result(facts, paragraph.place, ballot).winner
+        ballots.compute_result(facts, paragraph.place, ballot).winner
         for ballot in paragraph.deliberation.ballots
         if ballot.candidates
     ]
@@ -235,7 +239,7 @@ def is_settled(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
 
 
 @dataclass(frozen=True, slots=True)
-class Returning:
+class ReturningMatter:
     """A postponed matter that returns to a later meeting, with the proposals still open."""
 
     ending: Ending
@@ -243,14 +247,14 @@ class Returning:
     partly: bool = False
 
 
-def list_returning(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[Returning]:
+def list_returning(facts: MinutesFacts, paragraph: ParagraphFacts) -> list[ReturningMatter]:
     """List what was tabled or referred back. A whole referral needs a new proposal."""
     returning = []
-    for postponement in decide(facts, paragraph).postponements:
+    for postponement in compute_decision(facts, paragraph).postponements:
         ending = postponement.ending
         whole = paragraph.proposal if ending.outcome is Outcome.TABLED else ()
         parts = tuple(motions.list_part_texts(paragraph, postponement.keys))
-        returning.append(Returning(ending, parts or whole, partly=bool(parts)))
+        returning.append(ReturningMatter(ending, parts or whole, partly=bool(parts)))
     return returning
 
 

@@ -4,14 +4,14 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from app.meetings.minutes.domain import motions, options, questions
-from app.meetings.minutes.domain.decision import Decision, decide
+from app.meetings.minutes.domain.decision import Decision, compute_decision
 from app.meetings.minutes.domain.drafts import RULING_KEY, Postponement
 from app.meetings.minutes.domain.facts import (
+    ActFacts,
     BallotFacts,
     MinutesFacts,
     MotionFacts,
     ParagraphFacts,
-    Thing,
     cached_by_paragraph,
 )
 from app.meetings.minutes.domain.options import MAIN_QUESTION, PROPOSAL, TODAY
@@ -23,36 +23,38 @@ CONFIRM_FIELD = "bekrafta"
 
 
 @dataclass(frozen=True, slots=True)
-class Query:
+class ConfirmationQuery:
     """A question to the secretary about text that the program cannot read."""
 
     question: str
     statement: str  # what confirming it says; the signers read this
 
 
-def find_query(paragraph: ParagraphFacts, decision: Decision, matter: str = "") -> Query | None:
+def find_confirmation_query(
+    paragraph: ParagraphFacts, decision: Decision, matter: str = ""
+) -> ConfirmationQuery | None:
     """Return what the secretary must confirm before locking, if anything.
 
     ``matter`` is the title of the matter that the § may affect.
     """
     if matter and decision.has_free_text and decision.ruling:
-        return Query(
+        return ConfirmationQuery(
             f"Ändrar någon av de fritt skrivna att-satserna belopp, villkor eller utgång för "
             f"{matter}? För i så fall in ändringen i beslutets fält.",
             "De fritt skrivna att-satserna ändrar inte belopp, villkor eller utgång",
         )
     if matter and decision.has_free_text:
-        return Query(
+        return ConfirmationQuery(
             f"Avgör eller ändrar paragrafen beslutet om {matter}? Ange det i så fall i beslutets "
             "fält. Enbart text får ingen verkan.",
             f"Paragrafen varken avgör eller ändrar beslutet om {matter}",
         )
     if any(ballot.candidates for ballot in paragraph.deliberation.ballots):
-        return Query(
+        return ConfirmationQuery(
             "Utser beslutet den som vann omröstningen?", "Beslutet utser den som vann omröstningen"
         )
     if decision.standing.answers and _has_own_text(paragraph, decision):
-        return Query(
+        return ConfirmationQuery(
             "Att-satserna är skrivna eller ändrade för hand. Följer de propositionen och "
             "omröstningen?",
             "Att-satserna följer propositionen och omröstningen",
@@ -64,12 +66,14 @@ def _has_own_text(paragraph: ParagraphFacts, decision: Decision) -> bool:
     """Return whether the secretary has added to the proposal, changed it or removed from it."""
     ruling = paragraph.proposed_ruling
     proposed = set(paragraph.proposal[len(ruling.clauses) if ruling else 0 :])
-    shown = {clause.text for clause in decision.clauses if clause.source is ClauseSource.FREE}
-    kept = {clause.text for clause in paragraph.draft.clauses}
-    return bool(shown - proposed) or (not decision.replaces_all and bool(proposed - kept))
+    free_texts = {clause.text for clause in decision.clauses if clause.source is ClauseSource.FREE}
+    draft_texts = {clause.text for clause in paragraph.draft.clauses}
+    return bool(free_texts - proposed) or (
+        not decision.replaces_all and bool(proposed - draft_texts)
+    )
 
 
-def is_confirmed(paragraph: ParagraphFacts, decision: Decision, query: Query) -> bool:
+def is_confirmed(paragraph: ParagraphFacts, decision: Decision, query: ConfirmationQuery) -> bool:
     answer = paragraph.draft.confirmation
     return answer is not None and (answer.digest, answer.statement) == (
         decision.digest,
@@ -80,7 +84,7 @@ def is_confirmed(paragraph: ParagraphFacts, decision: Decision, query: Query) ->
 def confirmation_problems(
     paragraph: ParagraphFacts, decision: Decision, matter: str = ""
 ) -> Iterator[Problem]:
-    query = find_query(paragraph, decision, matter)
+    query = find_confirmation_query(paragraph, decision, matter)
     if query and not is_confirmed(paragraph, decision, query):
         sentence = f"en fråga om beslutet är obesvarad. {query.question}"
         yield replace(paragraph.problem("unconfirmed", sentence), field=CONFIRM_FIELD)
@@ -100,7 +104,7 @@ def _list_decision_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> t
 
 
 def _find_decision_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
-    decision = decide(facts, paragraph)
+    decision = compute_decision(facts, paragraph)
     stored = (paragraph.clauses, paragraph.ruling)
     if paragraph.stored_draft and stored != (decision.texts, decision.ruling):
         sentence = "beslutet följer inte längre omröstningen. Öppna paragrafen och spara den."
@@ -115,12 +119,12 @@ def _find_decision_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> I
     yield from _pending_problems(facts, paragraph, decision)
 
 
-def _at(paragraph: ParagraphFacts, act: Thing, code: str, sentence: str) -> Problem:
+def _problem_at_act(paragraph: ParagraphFacts, act: ActFacts, code: str, sentence: str) -> Problem:
     return replace(paragraph.problem(code, sentence), act=(act.part, act.id))
 
 
 def _question_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
-    voted = {}
+    winners_by_question = {}
     for act in paragraph.deliberation.in_turn:
         is_ballot = isinstance(act, BallotFacts)
         if isinstance(act, BallotFacts) and act.candidates:
@@ -128,20 +132,22 @@ def _question_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterat
         question = questions.question_of(paragraph, act)
         winner = questions.find_winner(facts, paragraph, act)
         if question is None:
-            what = "en omröstning" if is_ballot else "en proposition"
-            sentence = f"{what} gäller inget av det som föreslås eller yrkas. Välj vad den gäller."
-            yield _at(paragraph, act, "question_unknown", sentence)
+            act_name = "en omröstning" if is_ballot else "en proposition"
+            sentence = (
+                f"{act_name} gäller inget av det som föreslås eller yrkas. Välj vad den gäller."
+            )
+            yield _problem_at_act(paragraph, act, "question_unknown", sentence)
         elif is_ballot and winner:
-            voted[question] = winner
+            winners_by_question[question] = winner
         elif question != options.POINT_OF_ORDER and winner not in {
             None,
-            voted.get(question, winner),
+            winners_by_question.get(question, winner),
         }:
             sentence = (
                 "efter omröstningen finner ordföranden något annat än omröstningens resultat. "
                 "Rätta propositionen, eller flytta den före omröstningen."
             )
-            yield _at(paragraph, act, "ballot_against", sentence)
+            yield _problem_at_act(paragraph, act, "ballot_against", sentence)
 
 
 def _motion_problems(
@@ -153,10 +159,10 @@ def _motion_problems(
         has_target = motion.target_id in {None, *(other.id for other in standing)}
         if not has_target or not set(motion.keys) <= parts.keys():
             sentence = f"{name} gäller något som inte finns kvar. Ange vad yrkandet gäller."
-            yield _at(paragraph, motion, "motion_without_parts", sentence)
+            yield _problem_at_act(paragraph, motion, "motion_without_parts", sentence)
         elif motion in decision.standing.amendments and _lacks_ruling(paragraph, motion):
             sentence = f"{name} vann, men anger inte belopp och utgång. Fyll i dem i yrkandet."
-            yield _at(paragraph, motion, "motion_without_ruling", sentence)
+            yield _problem_at_act(paragraph, motion, "motion_without_ruling", sentence)
 
 
 def _lacks_ruling(paragraph: ParagraphFacts, motion: MotionFacts) -> bool:
@@ -185,7 +191,7 @@ def _outcome_conflicts(
         yield paragraph.problem("outcome_against", sentence)
     for motion in decision.standing.postponing:
         won_at = max(
-            at for at, answer in enumerate(answers) if answer.winner.motion_id == motion.id
+            index for index, answer in enumerate(answers) if answer.winner.motion_id == motion.id
         )
         postponement = Postponement(motions.ending_of(motion), motion.keys)
         for answer in answers[won_at + 1 :]:
@@ -195,7 +201,7 @@ def _outcome_conflicts(
                     f"ärendet ska inte avgöras i dag, men därefter prövas {wording}. Ta bort den "
                     "frågan, eller rätta den om bordläggning eller återremiss."
                 )
-                yield _at(paragraph, answer.act, "ballot_against", sentence)
+                yield _problem_at_act(paragraph, answer.act, "ballot_against", sentence)
 
 
 def _contradicts(paragraph: ParagraphFacts, answer: Answer, postponement: Postponement) -> bool:

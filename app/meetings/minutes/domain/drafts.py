@@ -86,7 +86,11 @@ class Draft:
         return replace(self, clauses=tuple(clause for clause in self.clauses if clause.key != key))
 
     def with_typed(
-        self, typed: Sequence[tuple[int | None, str]], *, shown: Collection[int], additional: bool
+        self,
+        typed: Sequence[tuple[int | None, str]],
+        *,
+        shown_keys: Collection[int],
+        additional: bool,
     ) -> Self:
         """Replace the att-satser shown in the editor with the submitted (key, text) pairs.
 
@@ -97,7 +101,9 @@ class Draft:
         clauses: list[DraftClause] = []
         last_key = self.last_key
         for key, text in typed:
-            unclaimed = (c for c in editable.values() if c.key in shown and c.key not in claimed)
+            unclaimed = (
+                c for c in editable.values() if c.key in shown_keys and c.key not in claimed
+            )
             stored = editable.get(key or 0) or next((c for c in unclaimed if c.text == text), None)
             if stored is None:
                 last_key += 1
@@ -108,7 +114,7 @@ class Draft:
             clauses.append(stored if stored.text == text else edited)
         placed = {clause.key for clause in clauses}
         for index, clause in enumerate(self.clauses):
-            if clause.key not in placed and clause.key not in shown:
+            if clause.key not in placed and clause.key not in shown_keys:
                 clauses.insert(index, clause)
         return replace(self, clauses=tuple(clauses), last_key=last_key)
 

@@ -59,7 +59,10 @@ def outcome_clause(ending: Ending, parts: Sequence[str] = ()) -> str:
     if ending.outcome is Outcome.TABLED:
         return f"bordlägga ärendet till {format_until(ending)}{format_parts(parts)}"
     if ending.outcome is Outcome.REFERRED_BACK:
-        return f"återremittera ärendet {purpose(ending.reason)}".rstrip() + format_parts(parts)
+        return (
+            f"återremittera ärendet {format_referral_purpose(ending.reason)}".rstrip()
+            + format_parts(parts)
+        )
     return {Outcome.FILED: FILED_CLAUSE, Outcome.NOTED: NOTED_CLAUSE}.get(ending.outcome, "")
 
 
@@ -78,7 +81,7 @@ def format_until(ending: Ending) -> str:
     return f"sammanträdet {day}" if ending.at_meeting else day
 
 
-def purpose(reason: str) -> str:
+def format_referral_purpose(reason: str) -> str:
     """Format a referral's recipient and purpose as the end of a sentence, keeping line breaks."""
     lines = filter(None, (" ".join(line.split()) for line in reason.splitlines()))
     text = re.sub(r"^att\s+", "", "\n".join(lines), flags=re.IGNORECASE).rstrip(".")

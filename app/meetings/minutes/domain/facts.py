@@ -18,23 +18,23 @@ from app.meetings.agenda.domain import Hours, ItemKind, MeetingState, StandingPa
 from app.meetings.minutes.domain import terms
 from app.meetings.minutes.domain.drafts import Draft, draft_from_text
 from app.meetings.minutes.domain.endings import Ending
-from app.meetings.minutes.domain.presence import Attendee, PresenceTable, presence_table
-from app.meetings.minutes.domain.terms import MendedAt, Problem, Weight
+from app.meetings.minutes.domain.presence import Attendee, PresenceTable, build_presence_table
+from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity
 
-_LEAD = re.compile(r"^(?:i )?(?:frågan )?(?:om )?(?!$)", re.IGNORECASE)
+_QUESTION_PREFIX = re.compile(r"^(?:i )?(?:frågan )?(?:om )?(?!$)", re.IGNORECASE)
 
 
-def about(question: str) -> str:
+def format_question_suffix(question: str) -> str:
     """Return " i frågan om stödet till Vägen vidare"; empty for the § as a whole."""
     return f" i frågan om {question}" if question else ""
 
 
-def question_words(typed: str) -> str:
+def strip_question_prefix(text: str) -> str:
     """Normalize a typed question by removing a leading "i frågan om" and final full stop."""
-    return _LEAD.sub("", " ".join(typed.split())).rstrip(".")
+    return _QUESTION_PREFIX.sub("", " ".join(text.split())).rstrip(".")
 
 
-def lines_of(text: str) -> list[str]:
+def split_nonblank_lines(text: str) -> list[str]:
     return [line for line in map(str.strip, text.splitlines()) if line]
 
 
@@ -152,7 +152,7 @@ class StatementFacts:
     attendee_id: int | None = None
 
 
-Thing = MotionFacts | PropositionFacts | BallotFacts | DissentFacts | StatementFacts
+ActFacts = MotionFacts | PropositionFacts | BallotFacts | DissentFacts | StatementFacts
 
 
 @dataclass(frozen=True, slots=True)
@@ -168,7 +168,7 @@ class Deliberation:
 
     def find(self, part: ActKind, row_id: int) -> Any:
         """Return the act of a kind with this id, or None."""
-        return next((thing for thing in getattr(self, part) if thing.id == row_id), None)
+        return next((act for act in getattr(self, part) if act.id == row_id), None)
 
     @property
     def standing_motions(self) -> tuple[MotionFacts, ...]:
@@ -178,14 +178,16 @@ class Deliberation:
     @property
     def in_turn(self) -> tuple[PropositionFacts | BallotFacts, ...]:
         """The propositions and ballots in the order they took place (rule K3)."""
-        put = len(self.propositions)
-        found: list[PropositionFacts | BallotFacts] = list(self.propositions)
+        proposition_count = len(self.propositions)
+        acts: list[PropositionFacts | BallotFacts] = list(self.propositions)
         for ballot in reversed(self.ballots):
-            found.insert(put if ballot.put_before is None else ballot.put_before, ballot)
-        return tuple(found)
+            acts.insert(
+                proposition_count if ballot.put_before is None else ballot.put_before, ballot
+            )
+        return tuple(acts)
 
 
-NOTHING = Deliberation()
+NO_DELIBERATION = Deliberation()
 
 
 WRITING_STATES = frozenset({MeetingState.IN_SESSION, MeetingState.MINUTES_DRAFTING})
@@ -245,7 +247,7 @@ class ParagraphFacts:
     behind_closed_doors: bool = False
     at_once: bool = False  # attested at once (rule IMM)
     immediate_version: ImmediateFacts | None = None  # the § cannot be edited while it has one
-    deliberation: Deliberation = NOTHING
+    deliberation: Deliberation = NO_DELIBERATION
     stored_draft: Draft | None = None
     ruling: MatterRuling | None = None  # what takes effect when the § is attested
     proposed_ruling: MatterRuling | None = None
@@ -262,15 +264,17 @@ class ParagraphFacts:
         self,
         code: str,
         sentence: str,
-        place: MendedAt = MendedAt.PARAGRAPH,
-        weight: Weight = Weight.ERROR,
+        place: FixLocation = FixLocation.PARAGRAPH,
+        weight: Severity = Severity.ERROR,
     ) -> Problem:
         """Build a problem about this §; by default an error that stops the freezing."""
         return Problem(f"freeze.{code}", self.place, f"{self.label}: {sentence}", place, weight)
 
-    def warning(self, code: str, sentence: str, place: MendedAt = MendedAt.PARAGRAPH) -> Problem:
+    def warning(
+        self, code: str, sentence: str, place: FixLocation = FixLocation.PARAGRAPH
+    ) -> Problem:
         """Build a warning about this §, which does not stop the freezing."""
-        return self.problem(code, sentence, place, Weight.WARNING)
+        return self.problem(code, sentence, place, Severity.WARNING)
 
 
 @dataclass(frozen=True, slots=True)
@@ -323,7 +327,7 @@ class MinutesFacts:
     @cached_property
     def table(self) -> PresenceTable:
         """The table of who attended and who served at every §."""
-        return presence_table(self.attendees, len(self.paragraphs), self.seats)
+        return build_presence_table(self.attendees, len(self.paragraphs), self.seats)
 
     @cached_property
     def computed(self) -> dict[tuple[object, int], Any]:
@@ -343,7 +347,7 @@ class MinutesFacts:
     @property
     def hours(self) -> Hours:
         """The actual hours of the meeting; the planned end until it has been closed."""
-        return self.planned.as_it_was(self.opened_at, self.closed_at, self.closed_on)
+        return self.planned.with_actual_times(self.opened_at, self.closed_at, self.closed_on)
 
     @property
     def writable(self) -> bool:
@@ -390,9 +394,11 @@ class MinutesFacts:
         """Return the § at a place, counted from 1."""
         return self.paragraphs[place - 1]
 
-    def beside(self, one: ParagraphFacts, step: int) -> ParagraphFacts | None:
+    def beside(self, paragraph: ParagraphFacts, step: int) -> ParagraphFacts | None:
         """Return the § ``step`` places from another, or None past either end."""
-        return self.at(one.place + step) if one.place + step in self.table.every else None
+        return (
+            self.at(paragraph.place + step) if paragraph.place + step in self.table.every else None
+        )
 
     @property
     def pattern(self) -> str:
@@ -406,7 +412,9 @@ class MinutesFacts:
     def spans(self, places: Iterable[int]) -> str:
         """Return "§§ 57–63, 65–70" for some places."""
         numbers = {self.at(place).number for place in places}
-        return terms.runs_label(self.pattern, terms.runs(numbers), self.held_on.year)
+        return terms.format_runs_label(
+            self.pattern, terms.group_into_runs(numbers), self.held_on.year
+        )
 
 
 _T = TypeVar("_T")
@@ -419,8 +427,8 @@ def cached_by_paragraph(
 
     @wraps(compute)
     def cached(facts: MinutesFacts, paragraph: ParagraphFacts) -> _T:
-        own = facts.paragraphs[paragraph.place - 1 : paragraph.place]
-        if not own or own[0] is not paragraph:
+        at_place = facts.paragraphs[paragraph.place - 1 : paragraph.place]
+        if not at_place or at_place[0] is not paragraph:
             return compute(facts, paragraph)
         key = (compute, paragraph.place)
         if key not in facts.computed:

@@ -8,27 +8,27 @@ from typing import Any
 from app.association.organisation.domain import Charter
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda.domain import MeetingState, StandingPart
-from app.meetings.minutes.domain.acts import deliberation_problems
-from app.meetings.minutes.domain.attending import duties_at, roster_problems
+from app.meetings.minutes.domain.acts import check_deliberation
+from app.meetings.minutes.domain.attending import check_paragraph_duties, check_roster
 from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.facts import (
     ASKS_FOR_DECISION,
-    NOTHING,
+    NO_DELIBERATION,
     MinutesFacts,
     ParagraphFacts,
-    about,
+    format_question_suffix,
 )
 from app.meetings.minutes.domain.outcomes import break_problems, outcome_problems
 from app.meetings.minutes.domain.presence import Attendee, PresenceTable, recused
 from app.meetings.minutes.domain.terms import (
     SIGNER_WORDS,
-    MendedAt,
+    FixLocation,
     Outcome,
     Problem,
+    Severity,
     SignerRole,
-    Weight,
 )
-from app.meetings.minutes.domain.wall import decides, is_unread, lacks_decision
+from app.meetings.minutes.domain.wall import is_unread, lacks_decision, needs_quorum
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,13 +48,17 @@ def freezing_problems(
     ``left_out`` is (position, heading) of the items on the agenda that no § is about.
     """
     return [
-        *_roles(facts),
-        *roster_problems(facts),
-        *(problem for one in facts.paragraphs for problem in paragraph_problems(facts, one)),
-        *_attested_by_the_absent(facts),
-        *_left_out(left_out),
-        *_unwritten(facts),
-        *_whole(facts),
+        *_check_roles(facts),
+        *check_roster(facts),
+        *(
+            problem
+            for paragraph in facts.paragraphs
+            for problem in paragraph_problems(facts, paragraph)
+        ),
+        *_check_attester_presence(facts),
+        *_warn_of_items_left_out(left_out),
+        *_check_unwritten_paragraphs(facts),
+        *_check_closing_and_attestation(facts),
     ]
 
 
@@ -66,59 +70,71 @@ class Unfinished:
     held: bool
 
 
-def out_of_order(earlier: Iterable[Unfinished]) -> list[Problem]:
+def check_earlier_meetings(earlier: Iterable[Unfinished]) -> list[Problem]:
     """Warn of earlier meetings that were not held or whose minutes are not frozen (rule NUM)."""
-    return [_not_frozen(one.day) if one.held else _not_held(one.day) for one in earlier]
+    return [
+        _not_frozen_warning(meeting.day) if meeting.held else _not_held_warning(meeting.day)
+        for meeting in earlier
+    ]
 
 
-def _not_frozen(day: date) -> Problem:
+def _not_frozen_warning(day: date) -> Problem:
     return Problem(
         "freeze.earlier_not_frozen",
         1,
         f"Protokollet från den {format_day(day)} är inte låst. Lås det först, annars får "
         "det sammanträdet högre paragrafnummer än det här.",
-        MendedAt.PARAGRAPH,
-        Weight.WARNING,
+        FixLocation.PARAGRAPH,
+        Severity.WARNING,
         held_on=day,
     )
 
 
-def _not_held(day: date) -> Problem:
+def _not_held_warning(day: date) -> Problem:
     return Problem(
         "freeze.earlier_not_held",
         None,
         f"Sammanträdet den {format_day(day)} har inte hållits. "
         "Ställ in det om det inte blev av, så "
         "att paragrafen om föregående protokoll nämner rätt sammanträde.",
-        MendedAt.MEETING,
-        Weight.WARNING,
+        FixLocation.MEETING,
+        Severity.WARNING,
         held_on=day,
     )
 
 
-def stops(problems: Iterable[Problem]) -> list[Problem]:
+def filter_blocking(problems: Iterable[Problem]) -> list[Problem]:
     """Return the problems that stop the freezing."""
-    return [problem for problem in problems if problem.weight is Weight.ERROR]
+    return [problem for problem in problems if problem.weight is Severity.ERROR]
 
 
-def signers(facts: MinutesFacts) -> list[SignerFacts]:
+def list_signers(facts: MinutesFacts) -> list[SignerFacts]:
     """List the minutes' signers, once each: chairs, secretaries and attesters (rule ATT).
 
     Somebody who both chaired and took the minutes signs as chair. An attester who chaired or took
     the minutes for a few §§ signs as attester.
     """
     table = facts.table
-    led = [table.chair(place, one) for place in table.every for one in table.asked(place)]
-    wrote = [table.secretary(place, one) for place in table.every for one in table.asked(place)]
-    found = [
+    chairs = [
+        table.chair(place, question)
+        for place in table.every
+        for question in table.questions_at(place)
+    ]
+    secretaries = [
+        table.secretary(place, question)
+        for place in table.every
+        for question in table.questions_at(place)
+    ]
+    signer_facts = [
         SignerFacts(person.person_id, person.name, role)
         for person in facts.attendees
-        if (role := _role(person, led=person in led, wrote=person in wrote)) is not None
+        if (role := _choose_signer_role(person, led=person in chairs, wrote=person in secretaries))
+        is not None
     ]
-    return sorted(found, key=lambda signer: list(SignerRole).index(signer.role))
+    return sorted(signer_facts, key=lambda signer: list(SignerRole).index(signer.role))
 
 
-def _role(person: Attendee, *, led: bool, wrote: bool) -> SignerRole | None:
+def _choose_signer_role(person: Attendee, *, led: bool, wrote: bool) -> SignerRole | None:
     if person.attests and not person.takes_minutes:
         return SignerRole.ATTESTER
     if led:
@@ -126,7 +142,7 @@ def _role(person: Attendee, *, led: bool, wrote: bool) -> SignerRole | None:
     return SignerRole.SECRETARY if wrote else None
 
 
-def signed_spans(facts: MinutesFacts, signer: SignerFacts) -> str:
+def format_signed_spans(facts: MinutesFacts, signer: SignerFacts) -> str:
     """Return the §§ that a signature covers, "§§ 57–63, 65–70"; empty when it covers all.
 
     Chairs and secretaries sign the §§ they chaired or recorded. Nobody signs a § they were recused
@@ -134,19 +150,19 @@ def signed_spans(facts: MinutesFacts, signer: SignerFacts) -> str:
     """
     table = facts.table
     person = next(p for p in facts.attendees if p.person_id == signer.person_id)
-    own = [at for at in table.every if person in table.on_duty(at)]
-    places = table.every if signer.role is SignerRole.ATTESTER else own
-    signed = [place for place in places if not recused(person, place)]
-    return "" if len(signed) == len(facts.paragraphs) else facts.spans(signed)
+    duty_places = [place for place in table.every if person in table.on_duty(place)]
+    places = table.every if signer.role is SignerRole.ATTESTER else duty_places
+    signed_places = [place for place in places if not recused(person, place)]
+    return "" if len(signed_places) == len(facts.paragraphs) else facts.spans(signed_places)
 
 
-def also_wrote(facts: MinutesFacts, signer: SignerFacts) -> bool:
+def is_chair_and_secretary(facts: MinutesFacts, signer: SignerFacts) -> bool:
     """Return whether a signing chair also took the minutes (rule ATT)."""
-    wrote = [person.person_id for person, _ in facts.table.secretaries]
-    return signer.role is SignerRole.CHAIR and signer.person_id in wrote
+    secretary_ids = [person.person_id for person, _ in facts.table.secretaries]
+    return signer.role is SignerRole.CHAIR and signer.person_id in secretary_ids
 
 
-def signature_row(signer: SignerFacts, *, wrote_too: bool, spans: str = "") -> dict[str, Any]:
+def build_signature_row(signer: SignerFacts, *, wrote_too: bool, spans: str = "") -> dict[str, Any]:
     """Build a document's signature line; the role may be "ordförande och sekreterare"."""
     role = SIGNER_WORDS[signer.role]
     if wrote_too:
@@ -161,7 +177,7 @@ def signature_row(signer: SignerFacts, *, wrote_too: bool, spans: str = "") -> d
     }
 
 
-def _roles(facts: MinutesFacts) -> Iterator[Problem]:
+def _check_roles(facts: MinutesFacts) -> Iterator[Problem]:
     if not facts.table.chairs:
         sentence = "Ingen är ordförande för sammanträdet. Ange i närvaron vem som ledde det."
         yield Problem("freeze.no_chair", None, sentence)
@@ -172,10 +188,10 @@ def _roles(facts: MinutesFacts) -> Iterator[Problem]:
         sentence = "Ange i närvaron vem som justerar tillsammans med ordföranden."
         yield Problem("freeze.no_attester", None, f"Ingen är utsedd att justera. {sentence}")
     for person in facts.attesters:
-        yield from _attester(facts.table, person)
+        yield from _check_attester(facts.table, person)
 
 
-def _attester(table: PresenceTable, person: Attendee) -> Iterator[Problem]:
+def _check_attester(table: PresenceTable, person: Attendee) -> Iterator[Problem]:
     """Check that an elected attester attended and did not take the minutes (rule ATT)."""
     if person.takes_minutes:
         sentence = f"{person.name} kan inte underteckna i två roller. Utse någon annan justerare."
@@ -186,51 +202,60 @@ def _attester(table: PresenceTable, person: Attendee) -> Iterator[Problem]:
             None,
             f"{person.name} ska justera men var inte närvarande. Ändra närvaron eller utse någon "
             "annan.",
-            MendedAt.ATTENDANCE,
+            FixLocation.ATTENDANCE,
             attendee_id=person.id,
         )
 
 
-def paragraph_problems(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
+def paragraph_problems(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Problem]:
     """Yield the problems that one § has before freezing (rules K6, F13, ATT)."""
-    if lacks_decision(one):
-        yield one.problem("no_decision", "beslutet saknas. Skriv minst en att-sats.")
-    if any(not text.strip() for text in one.clauses):
-        yield one.problem("empty_clause", "en att-sats är tom. Fyll i den eller ta bort den.")
-    for question in facts.table.asked(one.place) if decides(facts, one) else ():
-        quorum = facts.table.quorum(one.place, question)
+    if lacks_decision(paragraph):
+        yield paragraph.problem("no_decision", "beslutet saknas. Skriv minst en att-sats.")
+    if any(not text.strip() for text in paragraph.clauses):
+        yield paragraph.problem("empty_clause", "en att-sats är tom. Fyll i den eller ta bort den.")
+    for question in (
+        facts.table.questions_at(paragraph.place) if needs_quorum(facts, paragraph) else ()
+    ):
+        quorum = facts.table.quorum(paragraph.place, question)
         if not quorum.reached:
-            yield one.problem(
+            yield paragraph.problem(
                 "no_quorum",
-                f"{facts.body_name.lower()} är inte beslutsför{about(question)} ({quorum.text}). "
+                f"{facts.body_name.lower()} är inte "
+                f"beslutsför{format_question_suffix(question)} ({quorum.text}). "
                 "Rätta närvaron om den är fel. Annars kan ärendet bara bordläggas eller antecknas.",
             )
-    yield from duties_at(facts, one)
-    if facts.attesters and not _can_attest(facts, one.place):
+    yield from check_paragraph_duties(facts, paragraph)
+    if facts.attesters and not _list_eligible_attesters(facts, paragraph.place):
         sentence = (
             "den som justerar ledde ärendet, förde protokollet eller var jävig. Utse ytterligare "
             "en justerare."
         )
-        yield one.problem("nobody_to_attest", sentence, MendedAt.DUTIES)
-    yield from outcome_problems(one)
-    yield from break_problems(facts, one.place)
-    yield from deliberation_problems(facts, one)
-    yield from decision_problems(facts, one)
+        yield paragraph.problem("nobody_to_attest", sentence, FixLocation.DUTIES)
+    yield from outcome_problems(paragraph)
+    yield from break_problems(facts, paragraph.place)
+    yield from check_deliberation(facts, paragraph)
+    yield from decision_problems(facts, paragraph)
 
 
-def _can_attest(facts: MinutesFacts, place: int) -> list[Attendee]:
+def _list_eligible_attesters(facts: MinutesFacts, place: int) -> list[Attendee]:
     """Return the attesters who neither led nor wrote the § nor were recused (rule ATT)."""
-    signs = facts.table.on_duty(place)
-    return [p for p in facts.attesters if p not in signs and not recused(p, place)]
+    on_duty = facts.table.on_duty(place)
+    return [p for p in facts.attesters if p not in on_duty and not recused(p, place)]
 
 
-def _attested_by_the_absent(facts: MinutesFacts) -> Iterator[Problem]:
+def _check_attester_presence(facts: MinutesFacts) -> Iterator[Problem]:
     """Warn of §§ that no attester attended, as when one of them left early (ATT)."""
     places = [
-        one.place
-        for one in facts.paragraphs
-        if (able := [p for p in _can_attest(facts, one.place) if facts.table.ever_present(p)])
-        and not any(person in able for person in facts.table.present(one.place))
+        paragraph.place
+        for paragraph in facts.paragraphs
+        if (
+            eligible := [
+                p
+                for p in _list_eligible_attesters(facts, paragraph.place)
+                if facts.table.ever_present(p)
+            ]
+        )
+        and not any(person in eligible for person in facts.table.present(paragraph.place))
     ]
     if places:
         yield Problem(
@@ -238,27 +263,31 @@ def _attested_by_the_absent(facts: MinutesFacts) -> Iterator[Problem]:
             None,
             f"{facts.spans(places)}: den som ska justera var inte med. Utse också någon som "
             "var det.",
-            MendedAt.DUTIES,
-            Weight.WARNING,
+            FixLocation.DUTIES,
+            Severity.WARNING,
         )
 
 
-def _left_out(items: Sequence[tuple[int, str]]) -> Iterator[Problem]:
+def _warn_of_items_left_out(items: Sequence[tuple[int, str]]) -> Iterator[Problem]:
     for position, heading in items:
         yield Problem(
             "freeze.item_left_out",
             position,
             f"Ärendet ”{heading}” på dagordningen har ingen paragraf.",
-            MendedAt.NEW_PARAGRAPH,
-            Weight.WARNING,
+            FixLocation.NEW_PARAGRAPH,
+            Severity.WARNING,
         )
 
 
-def _unwritten(facts: MinutesFacts) -> Iterator[Problem]:
+def _check_unwritten_paragraphs(facts: MinutesFacts) -> Iterator[Problem]:
     """Warn of decisions unreviewed since the agenda, and of §§ with only a heading."""
-    untouched = [one.place for one in facts.paragraphs if is_unread(facts, one) and one.clauses]
-    empty = [one.place for one in facts.paragraphs if _only_heading(one)]
-    for code, places, words in (
+    untouched = [
+        paragraph.place
+        for paragraph in facts.paragraphs
+        if is_unread(facts, paragraph) and paragraph.clauses
+    ]
+    empty = [paragraph.place for paragraph in facts.paragraphs if _has_only_heading(paragraph)]
+    for code, places, advice in (
         (
             "untouched",
             untouched,
@@ -271,41 +300,48 @@ def _unwritten(facts: MinutesFacts) -> Iterator[Problem]:
         ),
     ):
         if places:
-            sentence = f"{facts.spans(places)}: {words}"
-            yield Problem(f"freeze.{code}", places[0], sentence, MendedAt.PARAGRAPH, Weight.WARNING)
+            sentence = f"{facts.spans(places)}: {advice}"
+            yield Problem(
+                f"freeze.{code}", places[0], sentence, FixLocation.PARAGRAPH, Severity.WARNING
+            )
 
 
-def _only_heading(one: ParagraphFacts) -> bool:
+def _has_only_heading(paragraph: ParagraphFacts) -> bool:
     """Return whether only the heading would be printed; standing §§ generate their own text."""
     return (
-        one.standing is StandingPart.NONE
-        and one.outcome is Outcome.NONE
-        and one.kind not in ASKS_FOR_DECISION
-        and not (one.background.strip() or one.notes.strip() or one.clauses or one.annexes)
-        and one.deliberation == NOTHING
+        paragraph.standing is StandingPart.NONE
+        and paragraph.outcome is Outcome.NONE
+        and paragraph.kind not in ASKS_FOR_DECISION
+        and not (
+            paragraph.background.strip()
+            or paragraph.notes.strip()
+            or paragraph.clauses
+            or paragraph.annexes
+        )
+        and paragraph.deliberation == NO_DELIBERATION
     )
 
 
-def _whole(facts: MinutesFacts) -> Iterator[Problem]:
+def _check_closing_and_attestation(facts: MinutesFacts) -> Iterator[Problem]:
     if not facts.paragraphs:
         sentence = "Protokollet har inga paragrafer."
-        yield Problem("freeze.no_paragraphs", None, sentence, MendedAt.NEW_PARAGRAPH)
+        yield Problem("freeze.no_paragraphs", None, sentence, FixLocation.NEW_PARAGRAPH)
     if facts.closed_at is None:
         sentence = "Det saknas klockslag för när sammanträdet avslutades."
-        yield Problem("freeze.not_closed", None, sentence, MendedAt.CLOSING)
+        yield Problem("freeze.not_closed", None, sentence, FixLocation.CLOSING)
     if not facts.attestation_place:
         sentence = "Platsen för justeringen saknas. Den står på protokollets första sida."
-        yield Problem("freeze.no_attestation_place", None, sentence, weight=Weight.WARNING)
+        yield Problem("freeze.no_attestation_place", None, sentence, weight=Severity.WARNING)
     if facts.attestation_on is None or facts.attestation_time is None:
         sentence = "Dag och klockslag för justeringen saknas på protokollets första sida."
-        yield Problem("freeze.no_attestation_time", None, sentence, weight=Weight.WARNING)
+        yield Problem("freeze.no_attestation_time", None, sentence, weight=Severity.WARNING)
     last_day = attestation_dates(facts.hours.last_day, facts.charter).last_day
     if facts.attestation_on is not None and facts.attestation_on > last_day:
         sentence = (
             f"Justeringen är planerad till den {facts.attestation_on}, men protokollet ska vara "
             f"justerat senast den {last_day}."
         )
-        yield Problem("freeze.late_attestation", None, sentence, weight=Weight.WARNING)
+        yield Problem("freeze.late_attestation", None, sentence, weight=Severity.WARNING)
 
 
 @dataclass(frozen=True, slots=True)
@@ -325,12 +361,12 @@ class AttestationDates:
         return self.remind_on <= today <= self.last_day
 
 
-def attestation_dates(over_on: date, charter: Charter | None = None) -> AttestationDates:
+def attestation_dates(ended_on: date, charter: Charter | None = None) -> AttestationDates:
     """Return the reminder and the last day, counted from the day that the meeting ended (K7)."""
     rules = charter or Charter()
     return AttestationDates(
-        over_on + timedelta(days=rules.attestation_reminder_days),
-        over_on + timedelta(days=rules.attestation_days),
+        ended_on + timedelta(days=rules.attestation_reminder_days),
+        ended_on + timedelta(days=rules.attestation_days),
         f"{rules.attestation_days} dagar efter sammanträdet",
     )
 
@@ -376,51 +412,62 @@ class Gap:
     reason: str
 
 
-_BEFORE = "Numren gavs innan protokollen började föras här."
-_NOT_HERE = (
+_REASON_BEFORE_KLUBBA = "Numren gavs innan protokollen började föras här."
+_REASON_NOT_IN_MINUTES = (
     "Numret finns inte i något protokoll här. Ett nummer som har getts används aldrig en gång till."
 )
 
 
-def gaps(listed: Iterable[tuple[int, int]], unlisted: Iterable[UnlistedNumber]) -> list[Gap]:
+def find_number_gaps(
+    listed: Iterable[tuple[int, int]], unlisted: Iterable[UnlistedNumber]
+) -> list[Gap]:
     """List the gaps in each body's series of § numbers, with the reason for each (NUM).
 
     ``listed`` is (body id, number) of every § in the list.
     """
-    shown: dict[int, set[int]] = {}
+    listed_by_body: dict[int, set[int]] = {}
     for body_id, number in listed:
-        shown.setdefault(body_id, set()).add(number)
-    hidden: dict[int, dict[int, str]] = {}
-    for one in unlisted:
-        hidden.setdefault(one.body_id, {})[one.number] = _reason(one)
+        listed_by_body.setdefault(body_id, set()).add(number)
+    reasons_by_body: dict[int, dict[int, str]] = {}
+    for unlisted_number in unlisted:
+        reasons_by_body.setdefault(unlisted_number.body_id, {})[unlisted_number.number] = (
+            _describe_unlisted(unlisted_number)
+        )
     return [
         gap
-        for body_id in sorted({*shown, *hidden})
-        for gap in _of_body(body_id, shown.get(body_id, set()), hidden.get(body_id, {}))
+        for body_id in sorted({*listed_by_body, *reasons_by_body})
+        for gap in _find_body_gaps(
+            body_id, listed_by_body.get(body_id, set()), reasons_by_body.get(body_id, {})
+        )
     ]
 
 
-def _reason(one: UnlistedNumber) -> str:
-    when = f"Protokollet från den {format_day(one.held_on)}"
-    if one.state is MeetingState.FROZEN:
-        return f"{when} är låst men inte justerat."
-    if one.unlocked:
-        return f"{when} är upplåst och skrivs igen. Paragraferna behåller sina nummer."
+def _describe_unlisted(unlisted: UnlistedNumber) -> str:
+    subject = f"Protokollet från den {format_day(unlisted.held_on)}"
+    if unlisted.state is MeetingState.FROZEN:
+        return f"{subject} är låst men inte justerat."
+    if unlisted.unlocked:
+        return f"{subject} är upplåst och skrivs igen. Paragraferna behåller sina nummer."
     return (
-        f"{when} skrivs. Numren gavs när en paragraf skulle justeras omedelbart, tillsammans med "
+        f"{subject} skrivs. Numren gavs när en paragraf skulle justeras omedelbart, "
+        "tillsammans med "
         "dem som står före."
     )
 
 
-def _of_body(body_id: int, shown: set[int], hidden: Mapping[int, str]) -> list[Gap]:
-    known = shown | set(hidden)
-    found: list[Gap] = []
-    for number in range(1, max(known) + 1):
-        if number in shown:
+def _find_body_gaps(
+    body_id: int, listed_numbers: set[int], reasons_by_number: Mapping[int, str]
+) -> list[Gap]:
+    known_numbers = listed_numbers | set(reasons_by_number)
+    body_gaps: list[Gap] = []
+    for number in range(1, max(known_numbers) + 1):
+        if number in listed_numbers:
             continue
-        reason = hidden.get(number) or (_BEFORE if number < min(known) else _NOT_HERE)
-        if found and found[-1].last == number - 1 and found[-1].reason == reason:
-            found[-1] = Gap(body_id, found[-1].first, number, reason)
+        reason = reasons_by_number.get(number) or (
+            _REASON_BEFORE_KLUBBA if number < min(known_numbers) else _REASON_NOT_IN_MINUTES
+        )
+        if body_gaps and body_gaps[-1].last == number - 1 and body_gaps[-1].reason == reason:
+            body_gaps[-1] = Gap(body_id, body_gaps[-1].first, number, reason)
         else:
-            found.append(Gap(body_id, number, number, reason))
-    return found
+            body_gaps.append(Gap(body_id, number, number, reason))
+    return body_gaps

@@ -13,7 +13,7 @@ SIDES = ("yes", "no")
 
 
 @dataclass(frozen=True, slots=True)
-class Spoken:
+class ChairPrompt:
     """The next question in the chair's words, and what the chair may find."""
 
     question: Question
@@ -25,19 +25,24 @@ class Spoken:
         return self.question.sides[SIDES.index(side)]
 
 
-def next_words(facts: MinutesFacts, place: int) -> Spoken | None:
+def build_chair_prompt(facts: MinutesFacts, place: int) -> ChairPrompt | None:
     paragraph = facts.at(place)
     if is_settled(facts, paragraph):
         return None
     question = questions.list_pending(facts, paragraph)[0]
     yes, no = (options.word_option(facts, paragraph, question, side) for side in question.sides)
     answers = tuple(zip(SIDES, (yes.found, no.found), strict=True))
-    asked = f"Jag ställer proposition på {options.word_question(facts, paragraph, question)}."
+    question_text = (
+        f"Jag ställer proposition på {options.word_question(facts, paragraph, question)}."
+    )
     if questions.is_plain_approval(paragraph, question):
-        asked, answers = f"Kan {motions.body_words(facts)} besluta enligt förslaget?", answers[:1]
-    finds = " Eller: ".join(f"Jag finner att {found}." for _, found in answers)
+        question_text, answers = (
+            f"Kan {motions.format_body_name(facts)} besluta enligt förslaget?",
+            answers[:1],
+        )
+    findings_text = " Eller: ".join(f"Jag finner att {finding}." for _, finding in answers)
     vote = f"Begärs votering: ja är {yes.means}, nej är {no.means}."
-    return Spoken(question, f"{asked} … {finds}", vote, answers)
+    return ChairPrompt(question, f"{question_text} … {findings_text}", vote, answers)
 
 
 def has_stated_outcome(paragraph: ParagraphFacts) -> bool:

@@ -59,7 +59,7 @@ def list_part_texts(paragraph: ParagraphFacts, keys: Collection[int]) -> list[st
 
 def name_motion(facts: MinutesFacts, paragraph: ParagraphFacts, motion: MotionFacts) -> str:
     """Return "Karin Wallmarks ändringsyrkande", with what is moved if she has moved several."""
-    name = f"{owner(names(facts, motion.movers))} {_NOUNS.get(motion.kind, 'yrkande')}"
+    name = f"{to_genitive(format_names(facts, motion.movers))} {_NOUNS.get(motion.kind, 'yrkande')}"
     has_namesake = any(
         other.id != motion.id and (other.kind, other.movers) == (motion.kind, motion.movers)
         for other in paragraph.deliberation.standing_motions
@@ -75,7 +75,7 @@ def _ruling_clauses(motion: MotionFacts) -> tuple[str, ...]:
     return motion.ruling.clauses if motion.ruling else ()
 
 
-def may_move(table: PresenceTable, place: int) -> list[Attendee]:
+def list_possible_movers(table: PresenceTable, place: int) -> list[Attendee]:
     """Return who may make a motion at a §: those serving, and seat holders partly present.
 
     Substitutes who do not serve, co-opted persons and guests have no motions (rule K10).
@@ -84,7 +84,8 @@ def may_move(table: PresenceTable, place: int) -> list[Attendee]:
     return [
         person
         for person in table.attendees
-        if person in serving or (person.seated and table.through(person, place) is Presence.PARTLY)
+        if person in serving
+        or (person.seated and table.overall_presence(person, place) is Presence.PARTLY)
     ]
 
 
@@ -96,17 +97,23 @@ def motion_sentences(facts: MinutesFacts, place: int) -> list[str]:
 
 def motion_sentence(facts: MinutesFacts, place: int, motion: MotionFacts) -> str:
     """Return "Karin Wallmark och Göran Lidgren yrkar avslag."."""
-    return f"{names(facts, motion.movers)} yrkar {_format_motion(facts, facts.at(place), motion)}."
+    return (
+        f"{format_names(facts, motion.movers)} yrkar "
+        f"{_format_motion(facts, facts.at(place), motion)}."
+    )
 
 
 def withdrawn_sentence(facts: MinutesFacts, motion: MotionFacts) -> str:
     """Return what the editor shows for a motion that was withdrawn; the minutes never do (K3)."""
-    own = "sitt yrkande" if len(motion.movers) == 1 else "sitt gemensamma yrkande"
-    what = f"{_noun(motion.kind)}: {motion.text}" if motion.text else ""
-    return f"{names(facts, motion.movers)} återtar {own} om {what or _noun(motion.kind)}."
+    possessive = "sitt yrkande" if len(motion.movers) == 1 else "sitt gemensamma yrkande"
+    subject = f"{_motion_noun(motion.kind)}: {motion.text}" if motion.text else ""
+    return (
+        f"{format_names(facts, motion.movers)} återtar {possessive} om "
+        f"{subject or _motion_noun(motion.kind)}."
+    )
 
 
-def _noun(kind: MotionKind) -> str:
+def _motion_noun(kind: MotionKind) -> str:
     return MOTION_WORDS[kind].lower()
 
 
@@ -128,7 +135,7 @@ def _format_motion(facts: MinutesFacts, paragraph: ParagraphFacts, motion: Motio
 def _format_postponement(motion: MotionFacts) -> str:
     ending = ending_of(motion)
     if ending.outcome is Outcome.REFERRED_BACK:
-        return f"ärendet återremitteras {endings.purpose(ending.reason)}".rstrip()
+        return f"ärendet återremitteras {endings.format_referral_purpose(ending.reason)}".rstrip()
     return "ärendet bordläggs" + (f" till {endings.format_until(ending)}" if ending.until else "")
 
 
@@ -150,17 +157,17 @@ def _format_side(
     return f"{side} och att {motion.text}" if motion.text else side
 
 
-def names(facts: MinutesFacts, ids: Sequence[int]) -> str:
+def format_names(facts: MinutesFacts, ids: Sequence[int]) -> str:
     """Return "Karin Wallmark och Göran Lidgren", in the order of the roster; a dash for nobody."""
     return join_words(facts.names(ids)) or "–"
 
 
-def owner(name: str) -> str:
+def to_genitive(name: str) -> str:
     """Return the genitive: "Karin Wallmarks", "Anders Marcus"."""
     return name if name.endswith(("s", "x", "z")) else f"{name}s"
 
 
-def body_words(facts: MinutesFacts) -> str:
+def format_body_name(facts: MinutesFacts) -> str:
     """Return the body's name as in running text: "styrelsen", "LSG"."""
     return format_mid_sentence(facts.body_name)
 
@@ -192,10 +199,10 @@ def election_clause(
     if first is not None and last is not None and last < first:
         raise DomainError("election.backwards", field="last")
     office, term = (" ".join(text.split()).rstrip(".") for text in (office, term))
-    return f"utse {join_words(names)} till {office} {_term(first, last) or term}".rstrip()
+    return f"utse {join_words(names)} till {office} {_format_term(first, last) or term}".rstrip()
 
 
-def _term(first: date | None, last: date | None) -> str:
+def _format_term(first: date | None, last: date | None) -> str:
     if first is None:
         return ""
     if last is None:

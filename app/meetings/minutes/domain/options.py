@@ -99,15 +99,15 @@ class Wording:
 def word_option(
     facts: MinutesFacts, paragraph: ParagraphFacts, question: Question, option: Option
 ) -> Wording:
-    body = motions.body_words(facts)
+    body = motions.format_body_name(facts)
     if question == POINT_OF_ORDER:
         return Wording("", "", "")
     if question.first == TODAY:
         return _word_postponement(paragraph, question, option)
     if option == REJECTION:
-        name = _name(facts, paragraph, question.first)
+        name = _name_option(facts, paragraph, question.first)
         return Wording(f"avslag på {name}", f"{body} avslår {name}", f"att avslå {name}")
-    name = _name(facts, paragraph, option)
+    name = _name_option(facts, paragraph, option)
     return Wording(f"bifall till {name}", f"{body} bifaller {name}", f"att bifalla {name}")
 
 
@@ -115,14 +115,14 @@ def _word_postponement(paragraph: ParagraphFacts, question: Question, option: Op
     motion = motion_of(paragraph, question.second)
     parts = endings.format_parts(motions.list_part_texts(paragraph, motion.keys if motion else ()))
     if option == TODAY:
-        found = f"ärendet ska avgöras i dag{parts}"
-        return Wording("avgörande i dag", found, f"att avgöra ärendet i dag{parts}")
+        finding = f"ärendet ska avgöras i dag{parts}"
+        return Wording("avgörande i dag", finding, f"att avgöra ärendet i dag{parts}")
     tables = motion is not None and motion.kind is MotionKind.TABLING
     noun, verb = ("bordläggning", "bordlägga") if tables else ("återremiss", "återremittera")
     return Wording(noun, f"ärendet ska {verb}s{parts}", f"att {verb} ärendet{parts}")
 
 
-def _name(facts: MinutesFacts, paragraph: ParagraphFacts, option: Option) -> str:
+def _name_option(facts: MinutesFacts, paragraph: ParagraphFacts, option: Option) -> str:
     motion = motion_of(paragraph, option)
     return motions.name_motion(facts, paragraph, motion) if motion else "förslaget"
 
@@ -138,8 +138,8 @@ def word_question(facts: MinutesFacts, paragraph: ParagraphFacts, question: Ques
         noun = word_option(facts, paragraph, question, question.second).means
         return f"{noun} mot avgörande i dag"
     if question.second == REJECTION:
-        return f"bifall respektive avslag på {_name(facts, paragraph, question.first)}"
-    return " mot ".join(_name(facts, paragraph, option) for option in question.sides)
+        return f"bifall respektive avslag på {_name_option(facts, paragraph, question.first)}"
+    return " mot ".join(_name_option(facts, paragraph, option) for option in question.sides)
 
 
 def word_proposition(
@@ -147,19 +147,23 @@ def word_proposition(
 ) -> str:
     """Return the minutes' sentence for a proposition; a custom finding gets the standard too."""
     question = find_question(paragraph, proposition.winner, proposition.loser)
-    asked, found = proposition.asked, proposition.found
+    question_text, finding = proposition.asked, proposition.found
     if question and question != POINT_OF_ORDER and proposition.winner:
         standard = word_option(facts, paragraph, question, proposition.winner).found
-        asked = asked or word_question(facts, paragraph, question)
-        found = f"{found}, det vill säga att {standard}" if found else standard
+        question_text = question_text or word_question(facts, paragraph, question)
+        finding = f"{finding}, det vill säga att {standard}" if finding else standard
     return (
-        f"Ordföranden ställer {order}proposition på {asked or '–'} och finner att {found or '–'}."
+        f"Ordföranden ställer {order}proposition på {question_text or '–'} och finner att "
+        f"{finding or '–'}."
     )
 
 
 def proposition_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return how the chair put the questions at a §, in order (rule K3)."""
     paragraph = facts.at(place)
-    put = paragraph.deliberation.propositions
-    orders = [""] if len(put) == 1 else ["först ", *["därefter "] * len(put)]
-    return [word_proposition(facts, paragraph, *pair) for pair in zip(put, orders, strict=False)]
+    propositions = paragraph.deliberation.propositions
+    orders = [""] if len(propositions) == 1 else ["först ", *["därefter "] * len(propositions)]
+    return [
+        word_proposition(facts, paragraph, *pair)
+        for pair in zip(propositions, orders, strict=False)
+    ]

@@ -5,9 +5,14 @@ from collections.abc import Iterator, Sequence
 from datetime import timedelta
 
 from app.kernel.text.swedish import format_day, format_time, join_words
-from app.meetings.agenda.domain import Hours, minutes_after
+from app.meetings.agenda.domain import Hours, minutes_between
 from app.meetings.minutes.domain.decision import list_returning
-from app.meetings.minutes.domain.endings import RETURNS, Ending, format_until, purpose
+from app.meetings.minutes.domain.endings import (
+    RETURNS,
+    Ending,
+    format_referral_purpose,
+    format_until,
+)
 from app.meetings.minutes.domain.facts import Break, MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import Outcome, Problem
 
@@ -27,9 +32,9 @@ WITHDRAWN_SENTENCE = "Ärendet utgår."
 OWN_DOCUMENT = "i ett eget dokument"  # what the minutes say of a § attested by itself
 
 
-def outcomes_offered(*, quorum: bool) -> tuple[Outcome, ...]:
+def list_allowed_outcomes(*, has_quorum: bool) -> tuple[Outcome, ...]:
     """Return the outcomes to choose from; without a quorum only non-decisions (rule F13)."""
-    return tuple(one for one in OUTCOME_WORDS if quorum or one in _WITHOUT_QUORUM)
+    return tuple(outcome for outcome in OUTCOME_WORDS if has_quorum or outcome in _WITHOUT_QUORUM)
 
 
 def is_dealt_with(paragraph: ParagraphFacts) -> bool:
@@ -37,25 +42,26 @@ def is_dealt_with(paragraph: ParagraphFacts) -> bool:
     return paragraph.outcome not in {*RETURNS, Outcome.WITHDRAWN}
 
 
-def course_words(facts: MinutesFacts, paragraph: ParagraphFacts) -> str:
+def describe_outcome(facts: MinutesFacts, paragraph: ParagraphFacts) -> str:
     """Describe for the page the outcome of the matter at a §, and of its parts."""
     if returning := list_returning(facts, paragraph):
-        return " ".join(ending_words(part.ending, partly=part.partly) for part in returning)
-    return ending_words(Ending(paragraph.outcome))
+        return " ".join(describe_ending(part.ending, partly=part.partly) for part in returning)
+    return describe_ending(Ending(paragraph.outcome))
 
 
-def ending_words(ending: Ending, *, partly: bool = False) -> str:
+def describe_ending(ending: Ending, *, partly: bool = False) -> str:
     """Return the outcome in a sentence for the page: "Ärendet bordläggs till …"."""
-    what = "En del av ärendet" if partly else "Ärendet"
-    words = {
-        Outcome.TABLED: f"{what} bordläggs till {format_until(ending)}.",
-        Outcome.REFERRED_BACK: f"{what} återremitteras {purpose(ending.reason)}".rstrip() + ".",
+    subject = "En del av ärendet" if partly else "Ärendet"
+    sentences = {
+        Outcome.TABLED: f"{subject} bordläggs till {format_until(ending)}.",
+        Outcome.REFERRED_BACK: f"{subject} återremitteras {format_referral_purpose(ending.reason)}".rstrip()
+        + ".",
         Outcome.WITHDRAWN: WITHDRAWN_SENTENCE,
         Outcome.FILED: "Redovisningen läggs till handlingarna.",
         Outcome.NOTED: "Informationen antecknas till protokollet.",
         Outcome.DECIDED: "Ärendet avgörs.",
     }
-    return words.get(ending.outcome, "")
+    return sentences.get(ending.outcome, "")
 
 
 def closing_notes(paragraph: ParagraphFacts) -> list[str]:
@@ -70,11 +76,11 @@ def immediate_sentence(paragraph: ParagraphFacts) -> str:
     """
     if not paragraph.at_once:
         return ""
-    said = "Paragrafen justeras omedelbart."
+    sentence = "Paragrafen justeras omedelbart."
     if paragraph.immediate_version is None or paragraph.immediate_version.attested_on is None:
-        return said
+        return sentence
     day = format_day(paragraph.immediate_version.attested_on)
-    return f"{said} Den justerades den {day} {OWN_DOCUMENT}."
+    return f"{sentence} Den justerades den {day} {OWN_DOCUMENT}."
 
 
 def outcome_problems(paragraph: ParagraphFacts) -> Iterator[Problem]:
@@ -94,32 +100,36 @@ CLOSED_DOORS = "Ärendet behandlas inom stängda dörrar."
 def course_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return a §'s first sentences: that it is out of agenda order, or behind closed doors."""
     doors = [CLOSED_DOORS] if facts.at(place).behind_closed_doors else []
-    return [*_order(facts, place), *doors]
+    return [*_describe_out_of_order(facts, place), *doors]
 
 
 def break_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return a sentence for each adjournment during a §."""
-    told = [one for one in facts.breaks if one.place == place]
+    breaks = [adjournment for adjournment in facts.breaks if adjournment.place == place]
     if not facts.hours.several_days:
-        told.sort(key=lambda one: minutes_after(facts.hours.starts_at, one.starts_at) or 0)
-    return [f"Sammanträdet ajourneras {break_words(one)}." for one in told]
+        breaks.sort(
+            key=lambda adjournment: (
+                minutes_between(facts.hours.starts_at, adjournment.starts_at) or 0
+            )
+        )
+    return [f"Sammanträdet ajourneras {format_break(adjournment)}." for adjournment in breaks]
 
 
-def break_words(one: Break) -> str:
+def format_break(adjournment: Break) -> str:
     """Return "kl. 11.30–12.30", or "kl. 16.00 till nästa dag kl. 09.00"."""
-    joint = " till nästa dag kl. " if one.over_night else "–"
-    return f"kl. {format_time(one.starts_at)}{joint}{format_time(one.ends_at)}"
+    separator = " till nästa dag kl. " if adjournment.over_night else "–"
+    return f"kl. {format_time(adjournment.starts_at)}{separator}{format_time(adjournment.ends_at)}"
 
 
-def sittings(facts: MinutesFacts) -> str:
+def format_sitting_hours(facts: MinutesFacts) -> str:
     """Format the meeting's hours, day by day if it was adjourned over every night."""
     hours = facts.hours
-    nights = [one for one in facts.breaks if one.over_night]
+    nights = [adjournment for adjournment in facts.breaks if adjournment.over_night]
     if not hours.several_days or len(nights) != (hours.last_day - hours.held_on).days:
         return hours.text
-    nights.sort(key=lambda one: (one.place, one.id))
-    starts = [hours.starts_at, *(one.ends_at for one in nights)]
-    ends = [*(one.starts_at for one in nights), hours.ends_at]
+    nights.sort(key=lambda adjournment: (adjournment.place, adjournment.id))
+    starts = [hours.starts_at, *(adjournment.ends_at for adjournment in nights)]
+    ends = [*(adjournment.starts_at for adjournment in nights), hours.ends_at]
     days = [hours.held_on + timedelta(days=day) for day in range(len(starts))]
     return join_words(
         [
@@ -129,76 +139,88 @@ def sittings(facts: MinutesFacts) -> str:
     )
 
 
-def _order(facts: MinutesFacts, place: int) -> Iterator[str]:
+def _describe_out_of_order(facts: MinutesFacts, place: int) -> Iterator[str]:
     """Yield a sentence if the § was taken up before or after its turn on the agenda."""
     if facts.is_in_agenda_order:
         return
-    one = facts.at(place)
+    paragraph = facts.at(place)
     summoned = [p for p in facts.paragraphs if p.agenda_position is not None and not p.added]
-    in_turn = _in_turn(summoned)
-    if one not in summoned or one in in_turn:
+    in_order = _longest_run_in_agenda_order(summoned)
+    if paragraph not in summoned or paragraph in in_order:
         return
-    later = [p for p in in_turn if p.place > place and _at(p) < _at(one)]
-    earlier = [p for p in in_turn if p.place < place and _at(p) > _at(one)]
-    words = f"Ärende {one.agenda_number} på dagordningen behandlas"
+    later = [
+        p for p in in_order if p.place > place and _agenda_position(p) < _agenda_position(paragraph)
+    ]
+    earlier = [
+        p for p in in_order if p.place < place and _agenda_position(p) > _agenda_position(paragraph)
+    ]
+    prefix = f"Ärende {paragraph.agenda_number} på dagordningen behandlas"
     if later:
-        yield f"{words} före ärende {later[0].agenda_number}."
+        yield f"{prefix} före ärende {later[0].agenda_number}."
     else:  # the run is the longest, so one of the two lists has an entry
-        yield f"{words} efter ärende {earlier[-1].agenda_number}."
+        yield f"{prefix} efter ärende {earlier[-1].agenda_number}."
 
 
-def _at(paragraph: ParagraphFacts) -> int:
+def _agenda_position(paragraph: ParagraphFacts) -> int:
     return paragraph.agenda_position or 0
 
 
-def _in_turn(paragraphs: Sequence[ParagraphFacts]) -> list[ParagraphFacts]:
+def _longest_run_in_agenda_order(paragraphs: Sequence[ParagraphFacts]) -> list[ParagraphFacts]:
     """Return the longest subsequence of §§ that kept the agenda's order.
 
     On a tie, the one with the earlier items: an item is described as taken before its turn, rather
     than another one as after.
     """
     ends: list[int] = []  # the last position of the best run of each length
-    found: list[list[ParagraphFacts]] = []
-    for one in paragraphs:
-        length = bisect_right(ends, _at(one))
-        row = [*(found[length - 1] if length else ()), one]
-        ends[length:] = [_at(one), *ends[length + 1 :]]
-        found[length:] = [row, *found[length + 1 :]]
-    return found[-1] if found else []
+    best_runs: list[list[ParagraphFacts]] = []
+    for paragraph in paragraphs:
+        length = bisect_right(ends, _agenda_position(paragraph))
+        run = [*(best_runs[length - 1] if length else ()), paragraph]
+        ends[length:] = [_agenda_position(paragraph), *ends[length + 1 :]]
+        best_runs[length:] = [run, *best_runs[length + 1 :]]
+    return best_runs[-1] if best_runs else []
 
 
-def break_fault(hours: Hours, one: Break, *, ended: bool, others: Sequence[Break] = ()) -> str:
+def check_break(
+    hours: Hours, adjournment: Break, *, ended: bool, others: Sequence[Break] = ()
+) -> str:
     """Return the error code for an invalid adjournment, or an empty string.
 
     It must end after it begins, fall within the meeting's ``hours`` (whose end counts once it has
     ``ended``), and not overlap another. Over several days a time alone does not identify the day.
     """
-    if hours.several_days and one.starts_at != one.ends_at:
+    if hours.several_days and adjournment.starts_at != adjournment.ends_at:
         return ""
-    span = _span(hours, one)
-    if span is None and not one.over_night:
+    span = _break_offsets(hours, adjournment)
+    if span is None and not adjournment.over_night:
         return "break.before_opening"
     if span is None or span[1] <= span[0]:
         return "break.backwards"
     if ended and span[1] > hours.minutes:
         return "break.after_closing"
-    taken = [other for other in (_span(hours, each) for each in others) if other]
-    twice = any(span[0] < end and start < span[1] for start, end in taken)
-    return "break.overlaps" if twice else ""
+    other_spans = [
+        other for other in (_break_offsets(hours, other_break) for other_break in others) if other
+    ]
+    overlaps = any(span[0] < end and start < span[1] for start, end in other_spans)
+    return "break.overlaps" if overlaps else ""
 
 
-def _span(hours: Hours, one: Break) -> tuple[int, int] | None:
+def _break_offsets(hours: Hours, adjournment: Break) -> tuple[int, int] | None:
     """Return an adjournment's start and end in minutes after the opening; None if before it."""
-    first = minutes_after(hours.starts_at, one.starts_at)
-    last = minutes_after(hours.starts_at, one.ends_at)
+    first = minutes_between(hours.starts_at, adjournment.starts_at)
+    last = minutes_between(hours.starts_at, adjournment.ends_at)
     return None if first is None or last is None else (first, last)
 
 
 def break_problems(facts: MinutesFacts, place: int) -> Iterator[Problem]:
     """Report adjournments at a § that fall outside the meeting's hours after those changed."""
-    for one in facts.breaks:
-        if one.place == place and break_fault(facts.hours, one, ended=facts.closed_at is not None):
-            sentence = f"ajourneringen {break_words(one)} ligger utanför sammanträdets tid."
+    for adjournment in facts.breaks:
+        if adjournment.place == place and check_break(
+            facts.hours, adjournment, ended=facts.closed_at is not None
+        ):
+            sentence = (
+                f"ajourneringen {format_break(adjournment)} ligger utanför sammanträdets tid."
+            )
             yield facts.at(place).problem(
                 "break_outside", f"{sentence} Rätta ajourneringen eller tiden."
             )

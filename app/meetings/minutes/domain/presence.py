@@ -131,7 +131,7 @@ class Quorum:
 
 
 @dataclass(frozen=True, slots=True)
-class Question:
+class QuestionPresence:
     """Presence and service for one question of a §, when it differs from the rest."""
 
     presence: Mapping[int, Presence]  # by attendee id
@@ -147,42 +147,51 @@ class PresenceTable:
     seats: int
     presence: dict[int, tuple[Presence, ...]]  # by attendee id, one per place
     services: tuple[tuple[Service, ...], ...]  # one per place
-    questions: Mapping[tuple[int, str], Question] = field(default_factory=dict)
+    questions: Mapping[tuple[int, str], QuestionPresence] = field(default_factory=dict)
 
     @property
     def every(self) -> range:
         """All places, from 1 to the number of §§."""
         return range(1, self.places + 1)
 
-    def covered(self, change: Change) -> range:
+    def places_covered_by(self, change: Change) -> range:
         """Return the places that an attendance exception applies to."""
         return range(change.first, (change.last or self.places) + 1)
 
-    def asked(self, place: int) -> tuple[str, ...]:
+    def questions_at(self, place: int) -> tuple[str, ...]:
         """Return "" for the § as a whole, then its questions with other participants."""
-        return ("", *(question for at, question in self.questions if at == place))
+        return (
+            "",
+            *(question for question_place, question in self.questions if question_place == place),
+        )
 
-    def of(self, person: Attendee, place: int, question: str = "") -> Presence:
+    def presence_of(self, person: Attendee, place: int, question: str = "") -> Presence:
         """Return a person's presence (away, partly, whole) at a § or one of its questions."""
-        if apart := self.questions.get((place, question)):
-            return apart.presence[person.id]
+        if question_presence := self.questions.get((place, question)):
+            return question_presence.presence[person.id]
         return self.presence[person.id][place - 1]
 
-    def through(self, person: Attendee, place: int) -> Presence:
+    def overall_presence(self, person: Attendee, place: int) -> Presence:
         """Return a person's presence across all questions of a §; partly if they differ."""
-        found = {self.of(person, place, question) for question in self.asked(place)}
-        return found.pop() if len(found) == 1 else Presence.PARTLY
+        presences = {
+            self.presence_of(person, place, question) for question in self.questions_at(place)
+        }
+        return presences.pop() if len(presences) == 1 else Presence.PARTLY
 
     def serving(self, place: int, question: str = "") -> tuple[Service, ...]:
         """Return who serves at a place, or in one question there, in the order of the roster."""
-        apart = self.questions.get((place, question))
-        return apart.services if apart else self.services[place - 1]
+        question_presence = self.questions.get((place, question))
+        return question_presence.services if question_presence else self.services[place - 1]
 
     def servers(self, place: int, *questions: str) -> list[Attendee]:
         """Return the people who serve in some questions of a place; in any, when none is named."""
-        asked = questions or self.asked(place)
-        found = {service.person.id for one in asked for service in self.serving(place, one)}
-        return [person for person in self.attendees if person.id in found]
+        chosen_questions = questions or self.questions_at(place)
+        serving_ids = {
+            service.person.id
+            for question in chosen_questions
+            for service in self.serving(place, question)
+        }
+        return [person for person in self.attendees if person.id in serving_ids]
 
     def quorum(self, place: int, question: str = "") -> Quorum:
         """Return the quorum at a place, or in one question there (rules F13/K11, K14)."""
@@ -190,12 +199,14 @@ class PresenceTable:
 
     def present(self, place: int) -> list[Attendee]:
         """Return everybody who is there at a place, if only for a part of it."""
-        return [person for person in self.attendees if self.through(person, place)]
+        return [person for person in self.attendees if self.overall_presence(person, place)]
 
     def ever_present(self, person: Attendee) -> bool:
         """Return whether a person attended any part of the meeting."""
-        apart = any(one.presence[person.id] for one in self.questions.values())
-        return apart or any(self.presence[person.id])
+        at_some_question = any(
+            question_presence.presence[person.id] for question_presence in self.questions.values()
+        )
+        return at_some_question or any(self.presence[person.id])
 
     @property
     def vacant(self) -> int:
@@ -204,65 +215,78 @@ class PresenceTable:
 
     def chair(self, place: int, question: str = "") -> Attendee | None:
         """Return who chairs a §: the person chosen for it, the chair, else the vice chair."""
-        there = [p for p in self.attendees if self.of(p, place, question) is Presence.WHOLE]
-        chosen = _chosen(there, ChangeKind.CHAIRING, place, question)
-        chairs = [person for person in there if person.chairs]
-        vices = [person for person in there if person.capacity is Capacity.VICE_CHAIR]
-        return next(iter([*chosen, *chairs, *vices]), None)
+        fully_present = [
+            p for p in self.attendees if self.presence_of(p, place, question) is Presence.WHOLE
+        ]
+        chosen = _list_chosen_for_duty(fully_present, ChangeKind.CHAIRING, place, question)
+        chairs = [person for person in fully_present if person.chairs]
+        vice_chairs = [person for person in fully_present if person.capacity is Capacity.VICE_CHAIR]
+        return next(iter([*chosen, *chairs, *vice_chairs]), None)
 
     @cached_property
     def chairs(self) -> list[tuple[Attendee, list[Run]]]:
         """Return everybody who led, in the order they did, with the places."""
-        return self._in_turn(self.chair)
+        return self._group_places_by_holder(self.chair)
 
     def secretary(self, place: int, question: str = "") -> Attendee | None:
         """Return who takes the minutes of a place: the one chosen for it, else the secretary."""
-        there = [person for person in self.attendees if self.of(person, place, question)]
-        chosen = _chosen(there, ChangeKind.WRITING, place, question)
-        return next(iter([*chosen, *(person for person in there if person.takes_minutes)]), None)
+        present_people = [
+            person for person in self.attendees if self.presence_of(person, place, question)
+        ]
+        chosen = _list_chosen_for_duty(present_people, ChangeKind.WRITING, place, question)
+        return next(
+            iter([*chosen, *(person for person in present_people if person.takes_minutes)]), None
+        )
 
     @cached_property
     def secretaries(self) -> list[tuple[Attendee, list[Run]]]:
         """Return everybody who took the minutes, in the order they did, with the places."""
-        return self._in_turn(self.secretary)
+        return self._group_places_by_holder(self.secretary)
 
     def on_duty(self, place: int) -> list[Attendee]:
         """Return everybody who chaired or took the minutes at a § or in it (rule ATT)."""
-        asked = self.asked(place)
-        found = [self.chair(place, one) for one in asked]
-        found += [self.secretary(place, one) for one in asked]
-        return [person for person in found if person is not None]
+        questions = self.questions_at(place)
+        holders = [self.chair(place, question) for question in questions]
+        holders += [self.secretary(place, question) for question in questions]
+        return [person for person in holders if person is not None]
 
-    def _in_turn(self, who: Callable[[int], Attendee | None]) -> list[tuple[Attendee, list[Run]]]:
-        found: dict[int, list[int]] = {}
+    def _group_places_by_holder(
+        self, find_holder: Callable[[int], Attendee | None]
+    ) -> list[tuple[Attendee, list[Run]]]:
+        places_by_id: dict[int, list[int]] = {}
         people: dict[int, Attendee] = {}
         for place in self.every:
-            if person := who(place):
+            if person := find_holder(place):
                 people[person.id] = person
-                found.setdefault(person.id, []).append(place)
-        return [(people[key], terms.runs(places)) for key, places in found.items()]
+                places_by_id.setdefault(person.id, []).append(place)
+        return [
+            (people[attendee_id], terms.group_into_runs(places))
+            for attendee_id, places in places_by_id.items()
+        ]
 
     def places_served(self, person: Attendee) -> list[tuple[int, Attendee | None]]:
         """Return (place, replaced regular or None) for every place where somebody serves.
 
         Serving in one question of a § counts as serving there; see :meth:`serves_partly`.
         """
-        found: list[tuple[int, Attendee | None]] = []
+        served: list[tuple[int, Attendee | None]] = []
         for place in self.every:
-            for question in self.asked(place):
+            for question in self.questions_at(place):
                 for service in self.serving(place, question):
                     pair = (place, service.replaces)
-                    if service.person.id == person.id and pair not in found[-1:]:
-                        found.append(pair)
-        return found
+                    if service.person.id == person.id and pair not in served[-1:]:
+                        served.append(pair)
+        return served
 
     def serves_partly(self, person: Attendee, place: int) -> bool:
         """Return whether a person serves in only some of a §'s questions."""
-        there = [person in self.servers(place, one) for one in self.asked(place)]
-        return any(there) and not all(there)
+        serves_by_question = [
+            person in self.servers(place, question) for question in self.questions_at(place)
+        ]
+        return any(serves_by_question) and not all(serves_by_question)
 
 
-def presence_table(
+def build_presence_table(
     attendees: Sequence[Attendee], places: int, seats: int | None = None
 ) -> PresenceTable:
     """Work out presence and service for every place from 1 to ``places``.
@@ -272,67 +296,82 @@ def presence_table(
     people = tuple(attendees)
     filled = sum(person.seated for person in people)
     total = max(filled, seats or 0)
-    whole = [_question(people, place, "", vacant=total - filled) for place in range(1, places + 1)]
-    presence = {person.id: tuple(one.presence[person.id] for one in whole) for person in people}
-    services = tuple(one.services for one in whole)
+    by_place = [
+        _compute_question_presence(people, place, "", vacant=total - filled)
+        for place in range(1, places + 1)
+    ]
+    presence = {
+        person.id: tuple(place_presence.presence[person.id] for place_presence in by_place)
+        for person in people
+    }
+    services = tuple(place_presence.services for place_presence in by_place)
     questions = {
-        (place, question): _question(people, place, question, vacant=total - filled)
-        for place, question in _asked(people)
+        (place, question): _compute_question_presence(
+            people, place, question, vacant=total - filled
+        )
+        for place, question in _list_separate_questions(people)
         if place <= places
     }
     return PresenceTable(people, places, total, presence, services, questions)
 
 
-def _asked(people: Iterable[Attendee]) -> list[tuple[int, str]]:
+def _list_separate_questions(people: Iterable[Attendee]) -> list[tuple[int, str]]:
     """List (place, question) for each question with its own attendance, in entry order."""
-    found = [(c.first, c.id, c.question) for p in people for c in p.changes if c.question]
-    return list(dict.fromkeys((place, question) for place, _, question in sorted(found)))
+    entries = [(c.first, c.id, c.question) for p in people for c in p.changes if c.question]
+    return list(dict.fromkeys((place, question) for place, _, question in sorted(entries)))
 
 
-def _question(people: Iterable[Attendee], place: int, question: str, *, vacant: int) -> Question:
-    presence = {person.id: _presence(person, place, question) for person in people}
-    return Question(presence, tuple(_services(people, presence, place, question, vacant=vacant)))
+def _compute_question_presence(
+    people: Iterable[Attendee], place: int, question: str, *, vacant: int
+) -> QuestionPresence:
+    presence = {person.id: _compute_presence(person, place, question) for person in people}
+    return QuestionPresence(
+        presence, tuple(_assign_seats(people, presence, place, question, vacant=vacant))
+    )
 
 
-def _chosen(
-    there: Iterable[Attendee], kind: ChangeKind, place: int, question: str
+def _list_chosen_for_duty(
+    present_people: Iterable[Attendee], kind: ChangeKind, place: int, question: str
 ) -> list[Attendee]:
     """Return the people chosen to chair or take the minutes at a §, the latest first.
 
     Those chosen for the specific question come before the others.
     """
-    found = [
+    candidates = [
         (change.question != "", change.id, person)
-        for person in there
+        for person in present_people
         for change in person.changes
         if change.kind is kind and change.covers(place, question)
     ]
-    return [person for *_, person in sorted(found, key=lambda one: one[:2], reverse=True)]
+    return [
+        person
+        for *_, person in sorted(candidates, key=lambda candidate: candidate[:2], reverse=True)
+    ]
 
 
-def _presence(person: Attendee, place: int, question: str = "") -> Presence:
+def _compute_presence(person: Attendee, place: int, question: str = "") -> Presence:
     """Compute a person's presence at a § from arrivals, departures and other exceptions.
 
     A recused person is always away (rule K12).
     """
     if recused(person, place, question):
         return Presence.AWAY
-    found = _after_moves(person, place, question)
+    presence = _presence_after_arrivals(person, place, question)
     for change in person.changes:
         if change.covers(place, question):
-            found = _overlaid(found, change)
-    return found
+            presence = _apply_exception(presence, change)
+    return presence
 
 
-def _overlaid(found: Presence, change: Change) -> Presence:
+def _apply_exception(presence: Presence, change: Change) -> Presence:
     if change.kind is ChangeKind.PRESENT:
-        return max(found, Presence.PARTLY if change.partly else Presence.WHOLE)
+        return max(presence, Presence.PARTLY if change.partly else Presence.WHOLE)
     if change.kind is ChangeKind.ABSENT:
-        return min(found, Presence.PARTLY if change.partly else Presence.AWAY)
-    return found
+        return min(presence, Presence.PARTLY if change.partly else Presence.AWAY)
+    return presence
 
 
-def _after_moves(person: Attendee, place: int, question: str) -> Presence:
+def _presence_after_arrivals(person: Attendee, place: int, question: str) -> Presence:
     """Compute a person's presence at a § from their arrivals and departures up to it.
 
     Without any, a person marked as serving at the § is present, even if not ticked for the meeting.
@@ -342,21 +381,21 @@ def _after_moves(person: Attendee, place: int, question: str) -> Presence:
         key=lambda c: (c.first, c.kind is ChangeKind.LEFT, c.id),
     )
     serves = any(c.kind is ChangeKind.SERVING and c.covers(place, question) for c in person.changes)
-    there = moves[0].kind is ChangeKind.LEFT if moves else person.present or serves
+    is_present = moves[0].kind is ChangeKind.LEFT if moves else person.present or serves
     partly = False
     for move in moves:
         if move.kind is ChangeKind.ARRIVED and move.first <= place:
-            there, partly = True, move.partly and move.first == place
+            is_present, partly = True, move.partly and move.first == place
         elif move.kind is ChangeKind.LEFT and move.first < place:
-            there, partly = False, False
+            is_present, partly = False, False
         elif move.kind is ChangeKind.LEFT and move.first == place:
             partly = partly or move.partly
-    if not there:
+    if not is_present:
         return Presence.AWAY
     return Presence.PARTLY if partly else Presence.WHOLE
 
 
-def _services(
+def _assign_seats(
     people: Iterable[Attendee],
     presence: Mapping[int, Presence],
     place: int,
@@ -368,27 +407,30 @@ def _services(
 
     A regular who is there serves, so a substitute steps back by itself when the regular comes.
     """
-    there = [p for p in people if presence[p.id] is Presence.WHOLE]
+    fully_present = [p for p in people if presence[p.id] is Presence.WHOLE]
     holders = {p.id: p for p in people if p.seated}
-    free = {key for key, p in holders.items() if p not in there}
-    for person in there:
+    free_seat_ids = {holder_id for holder_id, p in holders.items() if p not in fully_present}
+    for person in fully_present:
         if person.seated:
             yield Service(person)
-    for person in there:
-        if not person.substitute or (claim := claimed(person, place, question)) is NO_CLAIM:
+    for person in fully_present:
+        if (
+            not person.substitute
+            or (claim := find_claimed_seat(person, place, question)) is NO_CLAIM
+        ):
             continue
         if claim is None and vacant:
             vacant -= 1
             yield Service(person)
-        elif claim in free:
-            free.discard(claim)
+        elif claim in free_seat_ids:
+            free_seat_ids.discard(claim)
             yield Service(person, holders[claim])
 
 
 NO_CLAIM = 0  # no attendee has this id
 
 
-def claimed(person: Attendee, place: int, question: str = "") -> int | None:
+def find_claimed_seat(person: Attendee, place: int, question: str = "") -> int | None:
     """Return the id of the regular that a substitute is set to replace at a §.
 
     None means a vacant seat. A setting for the question overrides one for the §, which overrides
@@ -400,7 +442,7 @@ def claimed(person: Attendee, place: int, question: str = "") -> int | None:
     return person.replaces_id or NO_CLAIM
 
 
-def offered(
+def list_available_substitutes(
     table: PresenceTable, place: int, absent: Attendee, question: str = "", *, called: bool = False
 ) -> list[Attendee]:
     """List the substitutes who may serve for an absent regular, in call order (rule SUB).
@@ -408,34 +450,41 @@ def offered(
     Those of the same member organisation come first. Only those not already serving are listed, and
     only those present unless they are ``called`` in.
     """
-    busy = {service.person.id for service in table.serving(place, question)}
-    free = [
+    serving_ids = {service.person.id for service in table.serving(place, question)}
+    available = [
         person
         for person in table.attendees
         if person.substitute
-        and person.id not in busy
-        and (called or table.of(person, place, question) is Presence.WHOLE)
+        and person.id not in serving_ids
+        and (called or table.presence_of(person, place, question) is Presence.WHOLE)
     ]
-    own = absent.member_organisation_id
-    return sorted(free, key=lambda p: (p.member_organisation_id != own or own is None, p.position))
+    organisation_id = absent.member_organisation_id
+    return sorted(
+        available,
+        key=lambda p: (
+            p.member_organisation_id != organisation_id or organisation_id is None,
+            p.position,
+        ),
+    )
 
 
-def returned(table: PresenceTable) -> list[Attendee]:
+def list_returned_to_service(table: PresenceTable) -> list[Attendee]:
     """Return the people who left, not for recusal, and later served again (rule SUB warns)."""
     return [person for person in table.attendees if _served_after_leaving(table, person)]
 
 
 def _served_after_leaving(table: PresenceTable, person: Attendee) -> bool:
     served = [place for place, _ in table.places_served(person)]
-    return bool(served) and broke_off(table, person, served[-1])
+    return bool(served) and left_after_serving(table, person, served[-1])
 
 
-def broke_off(table: PresenceTable, person: Attendee, place: int) -> bool:
+def left_after_serving(table: PresenceTable, person: Attendee, place: int) -> bool:
     """Return whether a person served and then left before a §, other than recused (SUB)."""
-    served = [at for at, _ in table.places_served(person)]
+    served = [earlier_place for earlier_place, _ in table.places_served(person)]
     return any(
-        table.of(person, at) is Presence.AWAY and not recused(person, at)
-        for at in range(min(served, default=place), place)
+        table.presence_of(person, earlier_place) is Presence.AWAY
+        and not recused(person, earlier_place)
+        for earlier_place in range(min(served, default=place), place)
     )
 
 
@@ -444,12 +493,12 @@ def recused(person: Attendee, place: int, question: str = "") -> bool:
     return any(c.takes_out and c.covers(place, question) for c in person.changes)
 
 
-def recused_in_part(person: Attendee, place: int) -> bool:
+def is_recused_in_any_part(person: Attendee, place: int) -> bool:
     """Return whether a person is recused at a §, even if only in one question (rule K12)."""
     return any(c.takes_out and c.covers(place, c.question) for c in person.changes)
 
 
-def tried(person: Attendee, place: int) -> bool:
+def was_ruled_not_recused(person: Attendee, place: int) -> bool:
     """Return whether the body has ruled that a person is not recused at a § (rule K12)."""
     return any(
         c.ruling is Ruling.NOT_RECUSED and c.covers(place) and not recused(person, place)

@@ -61,7 +61,7 @@ def question_of(paragraph: ParagraphFacts, act: Act) -> Question | None:
 def find_winner(facts: MinutesFacts, paragraph: ParagraphFacts, act: Act) -> Option | None:
     if isinstance(act, PropositionFacts):
         return act.winner
-    passed = ballots.result(facts, paragraph.place, act).passed
+    passed = ballots.compute_result(facts, paragraph.place, act).passed
     return None if passed is None else act.yes if passed else act.no
 
 
@@ -97,7 +97,7 @@ def find_standing(facts: MinutesFacts, paragraph: ParagraphFacts) -> Standing:
             motion
             for motion in adopted
             if motion != lost
-            and not (won and _compete(motion, won))
+            and not (won and _are_competing(motion, won))
             and not (falls and motion.kind not in motions.POSTPONING)
         ]
         adopted += [won] if won else []
@@ -118,7 +118,7 @@ def _list_beaten(answers: Sequence[Answer], winner: Option) -> set[Option]:
     return beaten
 
 
-def _compete(motion: MotionFacts, other: MotionFacts) -> bool:
+def _are_competing(motion: MotionFacts, other: MotionFacts) -> bool:
     """Return whether two motions exclude each other."""
     both_replace = motions.replaces_parts(motion) and motions.replaces_parts(other)
     both_postpone = {motion.kind, other.kind} <= motions.POSTPONING.keys()
@@ -167,11 +167,11 @@ def _pending_postponements(
 ) -> Iterator[Question]:
     """Yield the postponement questions left; motions of one kind on the same parts are one."""
     for kind in motions.POSTPONING:
-        alike: dict[tuple[int, ...], list[MotionFacts]] = {}
+        groups_by_keys: dict[tuple[int, ...], list[MotionFacts]] = {}
         for motion in moved:
             if motion.kind is kind:
-                alike.setdefault(motion.keys, []).append(motion)
-        for group in alike.values():
+                groups_by_keys.setdefault(motion.keys, []).append(motion)
+        for group in groups_by_keys.values():
             if not any(motion.id in tried for motion in group):
                 yield Question(TODAY, options.option_of(group[0]))
 
@@ -181,7 +181,9 @@ def _pending_amendments(
 ) -> Iterator[Question]:
     """Yield the amendment questions left, each against what currently holds for its parts."""
     for motion in filter(motions.replaces_parts, untried):
-        holder = next((other for other in standing.amendments if _compete(other, motion)), None)
+        holder = next(
+            (other for other in standing.amendments if _are_competing(other, motion)), None
+        )
         against = options.option_of(holder) if holder else PROPOSAL
         yield from filter(
             None, [options.find_question(paragraph, against, options.option_of(motion))]

@@ -7,7 +7,12 @@ from app.association.organisation.domain import strip_abbreviation
 from app.kernel.text.swedish import format_day, format_time, join_words
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain import presence
-from app.meetings.minutes.domain.facts import ASKS_FOR_DECISION, MinutesFacts, ParagraphFacts, about
+from app.meetings.minutes.domain.facts import (
+    ASKS_FOR_DECISION,
+    MinutesFacts,
+    ParagraphFacts,
+    format_question_suffix,
+)
 from app.meetings.minutes.domain.presence import Attendee, Change, PresenceTable, Service
 from app.meetings.minutes.domain.terms import ChangeKind, Mode, Run
 
@@ -19,7 +24,7 @@ OPENING = "Ordföranden hälsar välkommen och förklarar sammanträdet öppnat.
 APPROVE_AGENDA = "godkänna dagordningen"
 
 
-def at_words(at: time | None) -> str:
+def format_time_suffix(at: time | None) -> str:
     """Return " kl. 10.15", or nothing."""
     return f" kl. {format_time(at)}" if at else ""
 
@@ -27,95 +32,105 @@ def at_words(at: time | None) -> str:
 def presence_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return a §'s sentences on arrivals, departures, substitutes, distance and the chair."""
     return [
-        *_vacant(facts, place),
-        *_moves(facts, place),
-        *_serving(facts, place),
-        *_distance(facts, place),
-        *([] if duty_recused(facts, place) else leading_sentences(facts, place)),
-        *_no_quorum(facts, place),
+        *_describe_vacancies(facts, place),
+        *_describe_movements(facts, place),
+        *_describe_substitutions(facts, place),
+        *_describe_remote_attendance(facts, place),
+        *([] if is_duty_holder_recused(facts, place) else leading_sentences(facts, place)),
+        *_describe_missing_quorum(facts, place),
     ]
 
 
-def duty_recused(facts: MinutesFacts, place: int) -> bool:
+def is_duty_holder_recused(facts: MinutesFacts, place: int) -> bool:
     """Return whether the chair or the secretary is recused at a §.
 
     The recusal is then printed before the sentence on who steps in.
     """
     on_duty = (person for person in facts.attendees if person.chairs or person.takes_minutes)
-    return any(presence.recused_in_part(person, place) for person in on_duty)
+    return any(presence.is_recused_in_any_part(person, place) for person in on_duty)
 
 
 def leading_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return sentences on who steps in as chair or secretary at a § (rule ATT)."""
-    table, found = facts.table, []
-    if begun := _steps_in(table.chairs, facts.chair, place):
-        found.append(f"{begun[0].name} inträder som ordförande under {facts.span_of(*begun[1])}.")
-    if facts.secretary and (begun := _steps_in(table.secretaries, facts.secretary, place)):
-        found.append(f"{begun[0].name} för protokollet vid {facts.span_of(*begun[1])}.")
-    for question in table.asked(place)[1:]:
-        leader, writer = table.chair(place, question), table.secretary(place, question)
-        if leader and leader != table.chair(place):
-            found.append(f"{leader.name} inträder som ordförande{about(question)}.")
-        if writer and writer != table.secretary(place):
-            found.append(f"{writer.name} för protokollet{about(question)}.")
-    return found
+    table, lines = facts.table, []
+    if stand_in := _find_stand_in_run(table.chairs, facts.chair, place):
+        lines.append(
+            f"{stand_in[0].name} inträder som ordförande under {facts.span_of(*stand_in[1])}."
+        )
+    if facts.secretary and (
+        stand_in := _find_stand_in_run(table.secretaries, facts.secretary, place)
+    ):
+        lines.append(f"{stand_in[0].name} för protokollet vid {facts.span_of(*stand_in[1])}.")
+    for question in table.questions_at(place)[1:]:
+        chair, secretary = table.chair(place, question), table.secretary(place, question)
+        if chair and chair != table.chair(place):
+            lines.append(f"{chair.name} inträder som ordförande{format_question_suffix(question)}.")
+        if secretary and secretary != table.secretary(place):
+            lines.append(f"{secretary.name} för protokollet{format_question_suffix(question)}.")
+    return lines
 
 
-def _steps_in(
-    turns: Sequence[tuple[Attendee, list[Run]]], usual: Attendee | None, place: int
+def _find_stand_in_run(
+    holders: Sequence[tuple[Attendee, list[Run]]], usual_holder: Attendee | None, place: int
 ) -> tuple[Attendee, Run] | None:
     """Return the stand-in whose run of §§ begins at this place, and the run, or None."""
-    others = ((person, run) for person, runs in turns if person != usual for run in runs)
+    others = ((person, run) for person, runs in holders if person != usual_holder for run in runs)
     return next(((person, run) for person, run in others if run[0] == place), None)
 
 
-_NUMBERS = ("noll", "en", "två", "tre", "fyra", "fem", "sex", "sju", "åtta", "nio", "tio")
+_NUMBER_WORDS = ("noll", "en", "två", "tre", "fyra", "fem", "sex", "sju", "åtta", "nio", "tio")
 
 
-def vacant_words(number: int) -> str:
+def describe_vacant_seats(number: int) -> str:
     """Return "en vakant plats", "två vakanta platser"."""
-    return f"{_number(number)} {'vakant plats' if number == 1 else 'vakanta platser'}"
+    return f"{_spell_number(number)} {'vakant plats' if number == 1 else 'vakanta platser'}"
 
 
-def _number(number: int) -> str:
-    return _NUMBERS[number] if number < len(_NUMBERS) else str(number)
+def _spell_number(number: int) -> str:
+    return _NUMBER_WORDS[number] if number < len(_NUMBER_WORDS) else str(number)
 
 
-def _vacant(facts: MinutesFacts, place: int) -> Iterator[str]:
+def _describe_vacancies(facts: MinutesFacts, place: int) -> Iterator[str]:
     """At the first §, yield how many seats are vacant; they count in the quorum (F13/K11)."""
     if place == 1 and facts.table.vacant:
-        are = "vakant" if facts.table.vacant == 1 else "vakanta"
+        adjective = "vakant" if facts.table.vacant == 1 else "vakanta"
         seats = f"{strip_abbreviation(facts.body_name)} har {facts.table.seats} platser"
-        yield f"{seats}, varav {_number(facts.table.vacant)} är {are}."
+        yield f"{seats}, varav {_spell_number(facts.table.vacant)} är {adjective}."
 
 
 def leaving_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return the sentences at the end of a § on who leaves the meeting after it."""
-    return list(_moves(facts, place, after=True))
+    return list(_describe_movements(facts, place, after=True))
 
 
-def _moves(facts: MinutesFacts, place: int, *, after: bool = False) -> Iterator[str]:
+def _describe_movements(facts: MinutesFacts, place: int, *, after: bool = False) -> Iterator[str]:
     for person in facts.attendees:
         for change in person.changes:
             if change.first != place or after != (
                 change.kind is ChangeKind.LEFT and not change.partly
             ):
                 continue
-            if text := _move(facts, person, change):
+            if text := _describe_movement(facts, person, change):
                 yield text
 
 
-def _move(facts: MinutesFacts, person: Attendee, change: Change) -> str:
-    here = facts.spans([change.first])
-    at = at_words(change.clock)
+def _describe_movement(facts: MinutesFacts, person: Attendee, change: Change) -> str:
+    label = facts.spans([change.first])
+    time_text = format_time_suffix(change.clock)
     if change.kind is ChangeKind.ARRIVED:
-        where = f"under {here}" if change.partly else f"före {here}"
-        return f"{person.name} anländer{at}, {where}." if at else f"{person.name} anländer {where}."
+        where = f"under {label}" if change.partly else f"före {label}"
+        return (
+            f"{person.name} anländer{time_text}, {where}."
+            if time_text
+            else f"{person.name} anländer {where}."
+        )
     if change.kind is ChangeKind.LEFT:
-        where = f"under {here}" if change.partly else f"efter {here}"
-        leaves = f"{person.name} lämnar sammanträdet{at}"
-        return f"{leaves}, {where}." if at else f"{leaves} {where}."
-    where = about(change.question) or f" under {_span(facts, change)}"
+        where = f"under {label}" if change.partly else f"efter {label}"
+        leaves = f"{person.name} lämnar sammanträdet{time_text}"
+        return f"{leaves}, {where}." if time_text else f"{leaves} {where}."
+    where = (
+        format_question_suffix(change.question) or f" under {_format_change_span(facts, change)}"
+    )
     if change.kind is ChangeKind.ABSENT:
         return f"{person.name} är inte närvarande{where}."
     if change.kind is ChangeKind.PRESENT and (person.seated or person.substitute):
@@ -123,103 +138,106 @@ def _move(facts: MinutesFacts, person: Attendee, change: Change) -> str:
     return ""
 
 
-def _span(facts: MinutesFacts, change: Change) -> str:
+def _format_change_span(facts: MinutesFacts, change: Change) -> str:
     last = change.last or len(facts.paragraphs)
     text = facts.span_of(change.first, max(change.first, last))
     return f"en del av {text}" if change.partly else text
 
 
-def _serving(facts: MinutesFacts, place: int) -> Iterator[str]:
+def _describe_substitutions(facts: MinutesFacts, place: int) -> Iterator[str]:
     """Yield who serves for whom, once, with all §§; recusals have their own sentence."""
     for service in facts.table.serving(place):
         if not service.person.substitute:
             continue
         places = [
-            at
-            for at in facts.table.every
-            if service in facts.table.serving(at)
-            and not (service.replaces and presence.recused(service.replaces, at))
+            other_place
+            for other_place in facts.table.every
+            if service in facts.table.serving(other_place)
+            and not (service.replaces and presence.recused(service.replaces, other_place))
         ]
         if places and places[0] == place:
-            whole = len(places) == facts.table.places
-            yield _serves(service, "" if whole else f" {facts.spans(places)}")
-    for question in facts.table.asked(place)[1:]:
+            is_whole_meeting = len(places) == facts.table.places
+            yield _describe_service(service, "" if is_whole_meeting else f" {facts.spans(places)}")
+    for question in facts.table.questions_at(place)[1:]:
         for service in facts.table.serving(place, question):
-            told = service in facts.table.serving(place)
-            out = service.replaces and presence.recused(service.replaces, place, question)
-            if service.person.substitute and not told and not out:
-                yield _serves(service, about(question))
+            serves_whole_paragraph = service in facts.table.serving(place)
+            for_recused = service.replaces and presence.recused(service.replaces, place, question)
+            if service.person.substitute and not serves_whole_paragraph and not for_recused:
+                yield _describe_service(service, format_question_suffix(question))
 
 
-def _serves(service: Service, span: str) -> str:
-    return f"{service.person.with_where} tjänstgör {_seat(service.replaces)}{span}."
+def _describe_service(service: Service, span: str) -> str:
+    return f"{service.person.with_where} tjänstgör {_format_seat(service.replaces)}{span}."
 
 
-def _distance(facts: MinutesFacts, place: int) -> Iterator[str]:
+def _describe_remote_attendance(facts: MinutesFacts, place: int) -> Iterator[str]:
     """Yield who attends remotely, once each, and the decision that allows it (rule F16)."""
-    begins = {person.id: _first_place(facts.table, person) for person in at_distance(facts.table)}
+    first_places = {
+        person.id: _first_place(facts.table, person)
+        for person in list_remote_attendees(facts.table)
+    }
     groups: dict[str, list[str]] = {}
-    for person in at_distance(facts.table):
-        if begins[person.id] == place:
-            groups.setdefault(_takes_part(person), []).append(person.name)
-    for words, names in groups.items():
-        yield f"{join_words(names)} {words}."
-    if facts.distance_basis and place == min(begins.values(), default=0):
+    for person in list_remote_attendees(facts.table):
+        if first_places[person.id] == place:
+            groups.setdefault(_describe_mode(person), []).append(person.name)
+    for mode_text, names in groups.items():
+        yield f"{join_words(names)} {mode_text}."
+    if facts.distance_basis and place == min(first_places.values(), default=0):
         yield f"Deltagandet på distans sker med stöd av {facts.distance_basis.rstrip('.')}."
 
 
-def at_distance(table: PresenceTable) -> list[Attendee]:
+def list_remote_attendees(table: PresenceTable) -> list[Attendee]:
     """Return everybody who takes part from elsewhere, if only in a part (rule F16)."""
     return [p for p in table.attendees if p.mode in _MODES and table.ever_present(p)]
 
 
 def _first_place(table: PresenceTable, person: Attendee) -> int:
-    return next(at for at in table.every if table.through(person, at))
+    return next(place for place in table.every if table.overall_presence(person, place))
 
 
-def _takes_part(person: Attendee) -> str:
-    because = person.mode is Mode.AUDIO and person.mode_reason.strip().rstrip(".")
-    words = _MODES[person.mode]
-    return f"{words} med hänvisning till {because}" if because else words
+def _describe_mode(person: Attendee) -> str:
+    reason = person.mode is Mode.AUDIO and person.mode_reason.strip().rstrip(".")
+    mode_text = _MODES[person.mode]
+    return f"{mode_text} med hänvisning till {reason}" if reason else mode_text
 
 
-def _no_quorum(facts: MinutesFacts, place: int) -> Iterator[str]:
+def _describe_missing_quorum(facts: MinutesFacts, place: int) -> Iterator[str]:
     if facts.at(place).kind not in ASKS_FOR_DECISION:
         return
-    for question in facts.table.asked(place):
+    for question in facts.table.questions_at(place):
         quorum = facts.table.quorum(place, question)
         if not quorum.reached:
             yield (
                 f"{strip_abbreviation(facts.body_name)} är inte "
-                f"beslutsför{about(question) or ' i ärendet'}: "
+                f"beslutsför{format_question_suffix(question) or ' i ärendet'}: "
                 f"{quorum.serving} av {quorum.seats} platser är besatta."
             )
 
 
-def change_words(facts: MinutesFacts, change: Change) -> str:
+def describe_change(facts: MinutesFacts, change: Change) -> str:
     """Describe an attendance exception briefly: "kom före § 61 kl. 10.15"."""
-    here = facts.spans([change.first])
-    at = at_words(change.clock)
-    span = f" {_span(facts, change)}"
+    label = facts.spans([change.first])
+    time_text = format_time_suffix(change.clock)
+    span = f" {_format_change_span(facts, change)}"
     at_span = f" vid{span}"
     if change.question:
-        span = at_span = f"{about(change.question)}, {here}"
+        span = at_span = f"{format_question_suffix(change.question)}, {label}"
     regular = facts.attendee(change.replaces_id)
-    words = {
-        ChangeKind.ARRIVED: f"kom {'under' if change.partly else 'före'} {here}{at}",
-        ChangeKind.LEFT: f"gick {'under' if change.partly else 'efter'} {here}{at}",
+    texts_by_kind = {
+        ChangeKind.ARRIVED: f"kom {'under' if change.partly else 'före'} {label}{time_text}",
+        ChangeKind.LEFT: f"gick {'under' if change.partly else 'efter'} {label}{time_text}",
         ChangeKind.PRESENT: f"med{at_span}",
         ChangeKind.ABSENT: f"inte med{at_span}",
-        ChangeKind.SERVING: f"tjänstgör {_seat(regular)}{span}",
+        ChangeKind.SERVING: f"tjänstgör {_format_seat(regular)}{span}",
         ChangeKind.RECUSED: f"jäv{at_span}" if change.takes_out else f"prövat, ej jäv{at_span}",
         ChangeKind.CHAIRING: f"leder{span}",
         ChangeKind.ASIDE: f"deltar inte i beslutet{at_span}",
         ChangeKind.WRITING: f"för protokollet{at_span}",
     }
-    return words[change.kind]
+    return texts_by_kind[change.kind]
 
 
-def _seat(regular: Attendee | None) -> str:
+def _format_seat(regular: Attendee | None) -> str:
     return f"för {regular.name}" if regular else "på vakant plats"
 
 
@@ -238,11 +256,11 @@ def attestation_sentence(place: str, day: date | None, at: time | None) -> str:
     """Return "Justeringen äger rum den 28 november 2016 kl. 13.00 på kansliet." or nothing."""
     if day is None:
         return ""
-    clock = at_words(at)
-    joint = (
+    clock = format_time_suffix(at)
+    separator = (
         "" if not place else " " if place.split(maxsplit=1)[0].lower() in _PREPOSITIONS else ", "
     )
-    return f"Justeringen äger rum den {format_day(day)}{clock}{joint}{place}."
+    return f"Justeringen äger rum den {format_day(day)}{clock}{separator}{place}."
 
 
 def closing_sentence(at: time, day: date | None = None) -> str:
@@ -261,23 +279,27 @@ def agenda_clause(added: Sequence[ParagraphFacts], paragraphs: Sequence[Paragrap
     """Return the decision on the agenda, naming what was added at the meeting."""
     if not added:
         return APPROVE_AGENDA
-    other = next((p.place for p in paragraphs if p.standing is StandingPart.OTHER_QUESTIONS), None)
-    own = [p for p in added if other is None or p.place < other]
-    under = [p for p in added if p not in own]
+    other_questions_place = next(
+        (p.place for p in paragraphs if p.standing is StandingPart.OTHER_QUESTIONS), None
+    )
+    separate_items = [
+        p for p in added if other_questions_place is None or p.place < other_questions_place
+    ]
+    other_questions = [p for p in added if p not in separate_items]
     parts = []
-    if own:
-        words = "som eget ärende" if len(own) == 1 else "som egna ärenden"
-        parts.append(f"{join_words(_quoted(own))} tas upp {words}")
-    if under:
-        parts.append(f"{join_words(_quoted(under))} tas upp under Övriga frågor")
+    if separate_items:
+        phrase = "som eget ärende" if len(separate_items) == 1 else "som egna ärenden"
+        parts.append(f"{join_words(_quote_headings(separate_items))} tas upp {phrase}")
+    if other_questions:
+        parts.append(f"{join_words(_quote_headings(other_questions))} tas upp under Övriga frågor")
     word = "tillägget" if len(added) == 1 else "tilläggen"
     return f"{APPROVE_AGENDA} med {word} att {' och att '.join(parts)}"
 
 
-def _quoted(paragraphs: Sequence[ParagraphFacts]) -> list[str]:
+def _quote_headings(paragraphs: Sequence[ParagraphFacts]) -> list[str]:
     return [f"”{paragraph.heading}”" for paragraph in paragraphs]
 
 
-def additions(paragraphs: Sequence[ParagraphFacts]) -> list[ParagraphFacts]:
+def list_added_paragraphs(paragraphs: Sequence[ParagraphFacts]) -> list[ParagraphFacts]:
     """Return the §§ that were not on the agenda that was sent."""
     return [p for p in paragraphs if p.added and p.standing is StandingPart.NONE]

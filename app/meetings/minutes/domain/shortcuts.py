@@ -5,12 +5,12 @@ from enum import StrEnum
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes.domain.facts import (
     ASKS_FOR_DECISION,
-    NOTHING,
+    NO_DELIBERATION,
     MinutesFacts,
     ParagraphFacts,
 )
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.domain.wall import mark_of
+from app.meetings.minutes.domain.wall import compute_progress_mark
 
 NO_OTHER_QUESTIONS = "Inga övriga frågor anmäls."
 
@@ -26,7 +26,7 @@ def is_untouched(paragraph: ParagraphFacts) -> bool:
     """Return whether the decision is as the agenda left it, with no motion or vote about it."""
     return (
         paragraph.from_proposal
-        and paragraph.deliberation == NOTHING
+        and paragraph.deliberation == NO_DELIBERATION
         and paragraph.outcome is Outcome.NONE
         and paragraph.clauses == paragraph.proposal
     )
@@ -41,7 +41,7 @@ def is_decided_as_proposed(paragraph: ParagraphFacts) -> bool:
 
 
 def find_shortcut(facts: MinutesFacts, paragraph: ParagraphFacts) -> Shortcut | None:
-    if not is_untouched(paragraph) or mark_of(facts, paragraph).state != "draft":
+    if not is_untouched(paragraph) or compute_progress_mark(facts, paragraph).state != "draft":
         return None
     if paragraph.proposal:
         return Shortcut.AS_PROPOSED
@@ -53,11 +53,11 @@ def find_shortcut(facts: MinutesFacts, paragraph: ParagraphFacts) -> Shortcut | 
     return Shortcut.NO_QUESTIONS if is_other_questions else Shortcut.NOTED
 
 
-def may_take_back(paragraph: ParagraphFacts) -> bool:
+def can_undo_shortcut(paragraph: ParagraphFacts) -> bool:
     """Return whether the § has only an outcome that a one-click shortcut could have set."""
     is_noted = paragraph.outcome is Outcome.NOTED and not paragraph.proposal
     return (
         (is_noted or is_decided_as_proposed(paragraph))
-        and paragraph.deliberation == NOTHING
+        and paragraph.deliberation == NO_DELIBERATION
         and paragraph.immediate_version is None
     )

@@ -222,7 +222,7 @@ class ParagraphNote:
     text: str
 
 
-class MendedAt(StrEnum):
+class FixLocation(StrEnum):
     """The page or section where a problem is fixed."""
 
     PARAGRAPH = "paragraph"
@@ -234,7 +234,7 @@ class MendedAt(StrEnum):
     MEETING = "meeting"  # on the page of the meeting itself
 
 
-class Weight(StrEnum):
+class Severity(StrEnum):
     """Whether a problem stops the freezing or is only a warning."""
 
     ERROR = "error"
@@ -248,8 +248,8 @@ class Problem:
     code: str
     position: int | None
     sentence: str
-    place: MendedAt = MendedAt.DUTIES
-    weight: Weight = Weight.ERROR
+    place: FixLocation = FixLocation.DUTIES
+    weight: Severity = Severity.ERROR
     attendee_id: int | None = None  # whom it is about, on a page of several
     held_on: date | None = None  # set when it is fixed in another meeting's minutes
     field: str = ""  # the id of the field that fixes it
@@ -258,7 +258,7 @@ class Problem:
 
 Run = tuple[int, int]
 
-_SIGN = "§"
+_SECTION_SIGN = "§"
 _RUN = re.compile(r"(\d+)(?:–(\d+))?")
 
 
@@ -272,73 +272,73 @@ def series_of(body_id: int, year: int) -> str:
     return f"{body_id}:{year}"
 
 
-def label(pattern: str, number: int, year: int) -> str:
+def format_label(pattern: str, number: int, year: int) -> str:
     """Format a § number by the body's pattern: "§ 57", "§ 57/2016" or "Nvsf 57"."""
     return fill_pattern(pattern, str(number), year)
 
 
-def anchor(name: str) -> str:
+def label_to_anchor(paragraph_label: str) -> str:
     """Return the id of a § on the page of the minutes: "p57"."""
-    return "p" + name.replace("§", "").strip().replace(" ", "-").replace("/", "-")
+    return "p" + paragraph_label.replace("§", "").strip().replace(" ", "-").replace("/", "-")
 
 
-def span_label(pattern: str, first: int, last: int, year: int) -> str:
+def format_span_label(pattern: str, first: int, last: int, year: int) -> str:
     """Return "§§ 57–70" (or "§§ 57–70/2016", "Nvsf 57–70"); one alone is its label."""
     if first == last:
-        return label(pattern, first, year)
-    return _plural(fill_pattern(pattern, f"{first}–{last}", year))
+        return format_label(pattern, first, year)
+    return _double_section_sign(fill_pattern(pattern, f"{first}–{last}", year))
 
 
-def runs(numbers: Iterable[int]) -> list[Run]:
+def group_into_runs(numbers: Iterable[int]) -> list[Run]:
     """Return the numbers as runs without gaps: 1, 2, 3, 5 gives (1, 3), (5, 5)."""
-    found: list[Run] = []
+    number_runs: list[Run] = []
     for number in sorted(numbers):
-        if found and number == found[-1][1] + 1:
-            found[-1] = (found[-1][0], number)
+        if number_runs and number == number_runs[-1][1] + 1:
+            number_runs[-1] = (number_runs[-1][0], number)
         else:
-            found.append((number, number))
-    return found
+            number_runs.append((number, number))
+    return number_runs
 
 
-def runs_label(pattern: str, found: Sequence[Run], year: int) -> str:
+def format_runs_label(pattern: str, number_runs: Sequence[Run], year: int) -> str:
     """Return several runs of numbers with one sign: "§§ 57–63, 65–70", "§§ 63, 65"."""
-    if not found:
+    if not number_runs:
         return ""
-    if len(found) == 1:
-        return span_label(pattern, *found[0], year)
-    parts = [str(a) if a == b else f"{a}–{b}" for a, b in found]
-    return _plural(fill_pattern(pattern, ", ".join(parts), year))
+    if len(number_runs) == 1:
+        return format_span_label(pattern, *number_runs[0], year)
+    parts = [str(a) if a == b else f"{a}–{b}" for a, b in number_runs]
+    return _double_section_sign(fill_pattern(pattern, ", ".join(parts), year))
 
 
-def numbers_in(pattern: str, text: str, year: int) -> set[int]:
+def parse_runs_label(pattern: str, text: str, year: int) -> set[int]:
     """Parse a label of §§ back to its numbers: 57, 58, 60 for "§§ 57–58, 60".
 
     Works also when the pattern has been changed since.
     """
-    before, after = fill_pattern(pattern, "\n", year).split("\n")
-    singular = text[len(_SIGN) :] if text.startswith(_SIGN * 2) else text
-    found: set[int] = set()
-    for first, last in _RUN.findall(singular.removeprefix(before).removesuffix(after)):
-        found.update(range(int(first), int(last or first) + 1))
-    return found
+    prefix, suffix = fill_pattern(pattern, "\n", year).split("\n")
+    singular = text[len(_SECTION_SIGN) :] if text.startswith(_SECTION_SIGN * 2) else text
+    numbers: set[int] = set()
+    for first, last in _RUN.findall(singular.removeprefix(prefix).removesuffix(suffix)):
+        numbers.update(range(int(first), int(last or first) + 1))
+    return numbers
 
 
-def _plural(text: str) -> str:
-    return f"{_SIGN}{text}" if text.startswith(_SIGN) else text
+def _double_section_sign(text: str) -> str:
+    return f"{_SECTION_SIGN}{text}" if text.startswith(_SECTION_SIGN) else text
 
 
 Rows = list[dict[str, Any]]
 
 # the lists of people in a document's context
-LISTS = ("beslutande", "ej_tjanstgorande", "ovriga")
+ROSTER_KEYS = ("beslutande", "ej_tjanstgorande", "ovriga")
 
 
-def signed_for(frozen: Mapping[str, Any]) -> list[str]:
+def list_signed_spans(frozen: Mapping[str, Any]) -> list[str]:
     """Return the §§ of each signer in their order: "§§ 57–63, 65–70", or nothing for all."""
     return [str(row.get("paragrafer", "")) for row in frozen["underskrifter"]]
 
 
-def signatures_at(
+def build_extract_signatures(
     frozen: Mapping[str, Any],
     numbers: Collection[int],
     *,
@@ -357,9 +357,15 @@ def signatures_at(
     signers = zip(frozen["underskrifter"], frozen["signatarer"], attested, strict=True)
     for row, initials, day in signers:
         spans = row.get("paragrafer", "")
-        own = chosen & numbers_in(pattern, spans, year) if spans else chosen
-        if own:
-            told = "" if own == chosen else runs_label(pattern, runs(own), year)
-            rows.append({**row, "paragrafer": told, "justerat": f"Justerat {day.isoformat()}"})
+        signed_numbers = chosen & parse_runs_label(pattern, spans, year) if spans else chosen
+        if signed_numbers:
+            spans_label = (
+                ""
+                if signed_numbers == chosen
+                else format_runs_label(pattern, group_into_runs(signed_numbers), year)
+            )
+            rows.append(
+                {**row, "paragrafer": spans_label, "justerat": f"Justerat {day.isoformat()}"}
+            )
             footer.append(initials)
     return {"underskrifter": rows, "signatarer": footer}

@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from app.meetings.agenda.domain import StandingPart
-from app.meetings.minutes.domain.acts import deliberation_problems
-from app.meetings.minutes.domain.ballots import introduction, result
-from app.meetings.minutes.domain.decision import decide, is_settled
+from app.meetings.minutes.domain.acts import check_deliberation
+from app.meetings.minutes.domain.ballots import compute_result, describe_ballot_question
+from app.meetings.minutes.domain.decision import compute_decision, is_settled
 from app.meetings.minutes.domain.decision_checks import confirmation_problems, decision_problems
 from app.meetings.minutes.domain.facts import (
     ASKS_FOR_DECISION,
@@ -19,14 +19,14 @@ from app.meetings.minutes.domain.facts import (
     cached_by_paragraph,
 )
 from app.meetings.minutes.domain.motions import motion_sentences
-from app.meetings.minutes.domain.presence import Quorum, recused_in_part
-from app.meetings.minutes.domain.roster import out_at
-from app.meetings.minutes.domain.terms import Outcome, Weight
+from app.meetings.minutes.domain.presence import Quorum, is_recused_in_any_part
+from app.meetings.minutes.domain.roster import list_recused_at
+from app.meetings.minutes.domain.terms import Outcome, Severity
 
-_CHANGED = "Förslaget, ändrat efter kallelsen:"
+_CHANGED_PROPOSAL_LEAD = "Förslaget, ändrat efter kallelsen:"
 _FORMALITIES = frozenset({StandingPart.OPENING, StandingPart.CLOSING})
-_MOST_MOTIONS = 2  # however short, each takes a line
-_LONG = 420  # characters that fit in large type on a screen of 1080 lines
+_MAX_MOTIONS_IN_LARGE_TYPE = 2  # however short, each takes a line
+_MAX_CHARS_IN_LARGE_TYPE = 420  # characters that fit in large type on a screen of 1080 lines
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +48,7 @@ class WallLine:
 
 
 # What the room reads of a matter that is settled.
-_ENDED = {
+_OUTCOME_LABELS = {
     Outcome.DECIDED: "Beslutat",
     Outcome.TABLED: "Bordlagt",
     Outcome.REFERRED_BACK: "Återremitterat",
@@ -80,68 +80,82 @@ class Wall:
     @property
     def long(self) -> bool:
         """Whether there is so much text that the screen needs smaller type."""
-        told = [text for ballot in self.ballots for text in (ballot.about, ballot.outcome)]
-        return len(self.motions) > _MOST_MOTIONS or (
-            sum(map(len, [*(self.decision if self.ended else self.proposal), *self.motions, *told]))
-            > _LONG
+        ballot_texts = [text for ballot in self.ballots for text in (ballot.about, ballot.outcome)]
+        return len(self.motions) > _MAX_MOTIONS_IN_LARGE_TYPE or (
+            sum(
+                map(
+                    len,
+                    [
+                        *(self.decision if self.ended else self.proposal),
+                        *self.motions,
+                        *ballot_texts,
+                    ],
+                )
+            )
+            > _MAX_CHARS_IN_LARGE_TYPE
         )
 
 
-def wall_of(facts: MinutesFacts, place: int, reader_id: int | None = None) -> Wall:
+def build_wall(facts: MinutesFacts, place: int, reader_id: int | None = None) -> Wall:
     """Build the big screen's view of a §; behind closed doors it shows only that fact.
 
     A reader (``reader_id``, a person id) who is recused cannot follow the deliberation on their own
     device either (rule K12).
     """
     paragraph = facts.at(place)
-    closed = paragraph.behind_closed_doors
-    outside = any(p.person_id == reader_id and recused_in_part(p, place) for p in facts.attendees)
-    leader = facts.table.chair(place)
-    hidden = closed or outside or not is_settled(facts, paragraph)
-    ended = "" if hidden else _ENDED.get(paragraph.outcome, "")
+    closed_doors = paragraph.behind_closed_doors
+    reader_is_recused = any(
+        p.person_id == reader_id and is_recused_in_any_part(p, place) for p in facts.attendees
+    )
+    chair = facts.table.chair(place)
+    hidden = closed_doors or reader_is_recused or not is_settled(facts, paragraph)
+    ended = "" if hidden else _OUTCOME_LABELS.get(paragraph.outcome, "")
     return Wall(
         label=paragraph.label,
-        heading=_heading(paragraph),
-        case_number="" if closed else paragraph.case_number,
+        heading=_public_heading(paragraph),
+        case_number="" if closed_doors else paragraph.case_number,
         quorum=facts.table.quorum(place),
-        closed_doors=closed,
-        chair=leader.name if leader else "",
-        lead=facts.charter.proposal_words if paragraph.summoned_proposal is None else _CHANGED,
-        proposal=() if closed else paragraph.proposal,
-        motions=() if closed or outside else tuple(motion_sentences(facts, place)),
-        recused=recused_at(facts, place),
-        ballots=() if closed or outside else _ballots(facts, paragraph),
+        closed_doors=closed_doors,
+        chair=chair.name if chair else "",
+        lead=facts.charter.proposal_words
+        if paragraph.summoned_proposal is None
+        else _CHANGED_PROPOSAL_LEAD,
+        proposal=() if closed_doors else paragraph.proposal,
+        motions=() if closed_doors or reader_is_recused else tuple(motion_sentences(facts, place)),
+        recused=list_recused_names(facts, place),
+        ballots=() if closed_doors or reader_is_recused else _build_wall_ballots(facts, paragraph),
         ended=ended,
         decision=paragraph.clauses if ended else (),  # until then it is a draft
         agenda=tuple(
-            WallLine(one.label, _heading(one), one.place, one is paragraph)
-            for one in facts.paragraphs
+            WallLine(other.label, _public_heading(other), other.place, other is paragraph)
+            for other in facts.paragraphs
         ),
     )
 
 
-def _heading(paragraph: ParagraphFacts) -> str:
+def _public_heading(paragraph: ParagraphFacts) -> str:
     return "" if paragraph.behind_closed_doors else paragraph.heading
 
 
-def recused_at(facts: MinutesFacts, place: int) -> tuple[str, ...]:
+def list_recused_names(facts: MinutesFacts, place: int) -> tuple[str, ...]:
     """Return the names of those who are recused at a place (rule K12)."""
-    return tuple(f"{person.name}{where}" for person, where in out_at(facts, place))
+    return tuple(f"{person.name}{where}" for person, where in list_recused_at(facts, place))
 
 
-def _ballots(facts: MinutesFacts, paragraph: ParagraphFacts) -> tuple[WallBallot, ...]:
-    held = paragraph.deliberation.ballots
-    found = (
+def _build_wall_ballots(facts: MinutesFacts, paragraph: ParagraphFacts) -> tuple[WallBallot, ...]:
+    paragraph_ballots = paragraph.deliberation.ballots
+    wall_ballots = (
         WallBallot(
-            introduction(facts, paragraph.place, one), result(facts, paragraph.place, one).sentence
+            describe_ballot_question(facts, paragraph.place, held_ballot),
+            compute_result(facts, paragraph.place, held_ballot).sentence,
         )
-        for one in held
+        for held_ballot in paragraph_ballots
     )
-    return tuple(ballot for ballot in found if ballot.outcome)
+    return tuple(ballot for ballot in wall_ballots if ballot.outcome)
 
 
 @dataclass(frozen=True, slots=True)
-class Mark:
+class ProgressMark:
     """A §'s status in the list of §§: the kind of icon, and its label."""
 
     state: str
@@ -149,32 +163,32 @@ class Mark:
 
 
 @cached_by_paragraph
-def mark_of(facts: MinutesFacts, paragraph: ParagraphFacts) -> Mark:
+def compute_progress_mark(facts: MinutesFacts, paragraph: ParagraphFacts) -> ProgressMark:
     """Return a §'s status mark: the most urgent thing that it lacks, or that it is done."""
     if frozen := paragraph.immediate_version:  # by itself, so nothing is missing (rule IMM)
-        return Mark("done", "justerad" if frozen.attested_on else "låst")
-    return next(_lacking(facts, paragraph), _done(facts, paragraph))
+        return ProgressMark("done", "justerad" if frozen.attested_on else "låst")
+    return next(_iter_missing_marks(facts, paragraph), _build_done_mark(facts, paragraph))
 
 
-def _lacking(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Mark]:
+def _iter_missing_marks(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[ProgressMark]:
     if paragraph.standing is StandingPart.ATTESTERS and not facts.attesters:
-        yield Mark("missing", "justerare saknas")
+        yield ProgressMark("missing", "justerare saknas")
     if lacks_decision(paragraph):
-        yield Mark("missing", "beslut saknas")
-    if decides(facts, paragraph) and not facts.table.quorum(paragraph.place).reached:
-        yield Mark("warning", "inte beslutsför")
-    if any(one.weight is Weight.ERROR for one in deliberation_problems(facts, paragraph)):
-        yield Mark("missing", "yrkande eller omröstning")
-    if _disagrees(facts, paragraph):
-        yield Mark("missing", "beslutet behöver rättas")
-    decision = decide(facts, paragraph)
-    is_asked = paragraph.draft.ruling and decision.has_free_text
+        yield ProgressMark("missing", "beslut saknas")
+    if needs_quorum(facts, paragraph) and not facts.table.quorum(paragraph.place).reached:
+        yield ProgressMark("warning", "inte beslutsför")
+    if any(problem.weight is Severity.ERROR for problem in check_deliberation(facts, paragraph)):
+        yield ProgressMark("missing", "yrkande eller omröstning")
+    if _has_decision_error(facts, paragraph):
+        yield ProgressMark("missing", "beslutet behöver rättas")
+    decision = compute_decision(facts, paragraph)
+    needs_confirmation = paragraph.draft.ruling and decision.has_free_text
     if not paragraph.draft.confirmation and (
-        is_asked or any(confirmation_problems(paragraph, decision))
+        needs_confirmation or any(confirmation_problems(paragraph, decision))
     ):
-        yield Mark("missing", "fråga att besvara")
+        yield ProgressMark("missing", "fråga att besvara")
     if is_unread(facts, paragraph):
-        yield Mark("draft", "från dagordningen")
+        yield ProgressMark("draft", "från dagordningen")
 
 
 def is_unread(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
@@ -185,19 +199,21 @@ def is_unread(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
     return paragraph.from_proposal and not is_formality
 
 
-def _done(facts: MinutesFacts, paragraph: ParagraphFacts) -> Mark:
-    if any(recused_in_part(person, paragraph.place) for person in facts.attendees):
-        return Mark("done", "klar, med jäv")
-    return Mark("done", "klar, med omröstning" if paragraph.deliberation.ballots else "klar")
+def _build_done_mark(facts: MinutesFacts, paragraph: ParagraphFacts) -> ProgressMark:
+    if any(is_recused_in_any_part(person, paragraph.place) for person in facts.attendees):
+        return ProgressMark("done", "klar, med jäv")
+    return ProgressMark(
+        "done", "klar, med omröstning" if paragraph.deliberation.ballots else "klar"
+    )
 
 
-def _disagrees(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
-    return any(problem.weight is Weight.ERROR for problem in decision_problems(facts, paragraph))
+def _has_decision_error(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
+    return any(problem.weight is Severity.ERROR for problem in decision_problems(facts, paragraph))
 
 
-def decides(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
+def needs_quorum(facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
     """Return whether the § has a decision that needs a quorum (rule F13)."""
-    return decide(facts, paragraph).needs_quorum
+    return compute_decision(facts, paragraph).needs_quorum
 
 
 def lacks_decision(paragraph: ParagraphFacts) -> bool:
@@ -206,11 +222,15 @@ def lacks_decision(paragraph: ParagraphFacts) -> bool:
     return paragraph.kind in ASKS_FOR_DECISION and not paragraph.clauses and not withdrawn
 
 
-def undecided(facts: MinutesFacts) -> list[ParagraphFacts]:
+def list_undecided(facts: MinutesFacts) -> list[ParagraphFacts]:
     """Return the §§ still as proposed with no outcome, or contradicting their last vote."""
     return [
-        one
-        for one in facts.paragraphs
-        if (is_unread(facts, one) and one.outcome is Outcome.NONE and one.kind in ASKS_FOR_DECISION)
-        or _disagrees(facts, one)
+        paragraph
+        for paragraph in facts.paragraphs
+        if (
+            is_unread(facts, paragraph)
+            and paragraph.outcome is Outcome.NONE
+            and paragraph.kind in ASKS_FOR_DECISION
+        )
+        or _has_decision_error(facts, paragraph)
     ]

@@ -20,7 +20,7 @@ from app.kernel.database import db
 from app.kernel.http import forms
 from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.agenda.domain.agenda import KIND_WORDS
-from app.meetings.minutes.domain.decision import decide
+from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.decision_checks import VERDICT_FIELD
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.presence import Attendee
@@ -30,10 +30,10 @@ from app.meetings.minutes.services.rulings import FIELD_PREFIX, find_matter
 NOBODY = 0
 
 
-def named(people: Iterable[Attendee], nobody: str = "") -> dict[str, str]:
+def build_person_choices(people: Iterable[Attendee], nobody_label: str = "") -> dict[str, str]:
     """Return select choices for attendees, led by a "nobody" choice if it has a label."""
-    first = {str(NOBODY): nobody} if nobody else {}
-    return first | {str(person.id): person.name for person in people}
+    nobody_choice = {str(NOBODY): nobody_label} if nobody_label else {}
+    return nobody_choice | {str(person.id): person.name for person in people}
 
 
 class _KeyedText(str):
@@ -58,7 +58,7 @@ class _ClauseField(forms.LongTextField):
 
 def find_ruling_fields(facts: MinutesFacts, paragraph: ParagraphFacts) -> RulingFields | None:
     """Return the ruling's fields if the § can rule on a matter."""
-    decision = decide(facts, paragraph)
+    decision = compute_decision(facts, paragraph)
     matter = find_matter(db.session(), facts.body_id, paragraph.case_id)
     if matter is None or decision.ruling_motion or paragraph.immediate_version:
         return None
@@ -97,18 +97,18 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
     paragraph = forms.WholeNumberField("Paragraf", widget=HiddenInput())
 
     @classmethod
-    def of(cls, facts: MinutesFacts, paragraph: ParagraphFacts, **how: Any) -> Self:
+    def of(cls, facts: MinutesFacts, paragraph: ParagraphFacts, **kwargs: Any) -> Self:
         """Return the form filled from a §, with the ruling's fields if it can rule on a matter."""
-        decision = decide(facts, paragraph)
-        same = ("heading", "background", "notes", "dispatch_to", "kind", "version")
-        data = {name: getattr(paragraph, name) for name in same} | {
+        decision = compute_decision(facts, paragraph)
+        copied_fields = ("heading", "background", "notes", "dispatch_to", "kind", "version")
+        data = {name: getattr(paragraph, name) for name in copied_fields} | {
             "paragraph": paragraph.id,
             "clauses": [_with_key(clause.text, clause.key) for clause in decision.typed],
         }
         ruling = find_ruling_fields(facts, paragraph)
         if ruling is None:
-            return cls(data=data, **how)
-        return cls.with_fields(ruling.fields, data=data | ruling.data, **how)
+            return cls(data=data, **kwargs)
+        return cls.with_fields(ruling.fields, data=data | ruling.data, **kwargs)
 
     @property
     def whole_text(self) -> str:
@@ -129,8 +129,8 @@ class ParagraphForm(forms.ClauseForm, forms.EditForm):
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The submitted values, except the ruling, as keyword arguments for the services."""
-        ruling = [field.name for field in self if field.name.startswith(FIELD_PREFIX)]
-        return self.service_kwargs_except("paragraph", *ruling) | {
+        ruling_fields = [field.name for field in self if field.name.startswith(FIELD_PREFIX)]
+        return self.service_kwargs_except("paragraph", *ruling_fields) | {
             "clauses": [str(text) for text in self.clause_texts],
             "keys": [getattr(text, "key", None) for text in self.clauses.data],
         }
@@ -151,10 +151,10 @@ class NewParagraphForm(forms.Form):
     after = SelectField("Placering", [Optional()], coerce=int)
 
     @classmethod
-    def of(cls, facts: MinutesFacts, **how: Any) -> Self:
+    def of(cls, facts: MinutesFacts, **kwargs: Any) -> Self:
         """Return the form with the §§ that the new one may follow; by default it comes last."""
         before_closing = [p for p in facts.paragraphs if p.standing is not StandingPart.CLOSING]
-        form = cls(after=before_closing[-1].id if before_closing else None, **how)
+        form = cls(after=before_closing[-1].id if before_closing else None, **kwargs)
         form.after.choices = {str(p.id): f"Efter {p.label} {p.heading}" for p in facts.paragraphs}
         return form
 

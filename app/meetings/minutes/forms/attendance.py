@@ -25,8 +25,8 @@ from app.meetings.minutes.domain import roster, terms
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Mode, RecusalGround, Ruling
-from app.meetings.minutes.forms import NOBODY, named
-from app.meetings.minutes.services.attendance import OUTSIDE, ModeMark, RosterMark
+from app.meetings.minutes.forms import NOBODY, build_person_choices
+from app.meetings.minutes.services.attendance import NON_MEMBER_CAPACITIES, ModeMark, RosterMark
 
 _TO_THE_END = -1
 _VACANT = -1
@@ -37,7 +37,7 @@ MODE_WORDS = {
 }
 
 
-def as_id(value: Any) -> int:
+def coerce_choice_id(value: Any) -> int:
     """Parse a chosen id; an invalid one counts as nothing chosen."""
     text = str(value)
     return int(text) if text.lstrip("-").isdigit() else NOBODY
@@ -72,7 +72,7 @@ class RosterRow(PlainForm):
 
     attendance_id = WholeNumberField("Person", widget=HiddenInput())
     present = BooleanField("Närvarande")
-    replaces = SelectField("Tjänstgör för", [Optional()], coerce=as_id)
+    replaces = SelectField("Tjänstgör för", [Optional()], coerce=coerce_choice_id)
 
 
 class RosterForm(_RowsForm):
@@ -89,7 +89,7 @@ class RosterForm(_RowsForm):
         ]
         form = cls(data={"people": rows})
         for entry in form.people:
-            entry.form.replaces.choices = named(
+            entry.form.replaces.choices = build_person_choices(
                 (p for p in facts.attendees if p.seated), "Tjänstgör inte"
             )
         return form
@@ -107,22 +107,24 @@ class RosterForm(_RowsForm):
 class SpanForm(Form):
     """From which § to which; the same § unless another one is chosen."""
 
-    from_paragraph = SelectField("Paragraf", [InputRequired("Välj en paragraf.")], coerce=as_id)
-    to_paragraph = SelectField("Till och med", [Optional()], coerce=as_id)
+    from_paragraph = SelectField(
+        "Paragraf", [InputRequired("Välj en paragraf.")], coerce=coerce_choice_id
+    )
+    to_paragraph = SelectField("Till och med", [Optional()], coerce=coerce_choice_id)
 
     asked: Sequence[str] = ()  # questions of the meeting that have been written in
 
-    def choose_span(self, facts: MinutesFacts, *, everything: str | None = None) -> None:
+    def choose_span(self, facts: MinutesFacts, *, whole_meeting_label: str | None = None) -> None:
         """Fill the from and to fields with the §§, and optionally the whole meeting."""
-        rows = {str(p.id): f"{p.label} {p.heading}" for p in facts.paragraphs}
-        first = {str(NOBODY): everything} if everything else {}
+        paragraph_choices = {str(p.id): f"{p.label} {p.heading}" for p in facts.paragraphs}
+        whole_meeting_choice = {str(NOBODY): whole_meeting_label} if whole_meeting_label else {}
         changes = [change for person in facts.attendees for change in person.changes]
         self.asked = sorted({change.question for change in changes if change.question})
-        self.from_paragraph.choices = first | rows
+        self.from_paragraph.choices = whole_meeting_choice | paragraph_choices
         self.to_paragraph.choices = {
             str(NOBODY): "Bara den paragrafen",
             str(_TO_THE_END): "Till sammanträdets slut",
-        } | rows
+        } | paragraph_choices
 
     def with_span(self, *left_out: str) -> dict[str, Any]:
         """Return the service's arguments with the chosen §§; no last § means to the end."""
@@ -148,13 +150,17 @@ class GuestForm(SpanForm):
     """Somebody from outside the board who is there for all or a part of the meeting."""
 
     prevent_double_submit = True
-    person = SelectField("Person", [Optional()], coerce=as_id)
+    person = SelectField("Person", [Optional()], coerce=coerce_choice_id)
     given_name = TextField("Förnamn", limit=100)
     family_name = TextField("Efternamn", limit=100)
     capacity = RadioField(
         "Deltar som",
         [InputRequired("Välj i vilken egenskap personen deltar.")],
-        choices={str(c): terms.CAPACITY_WORDS[c].capitalize() for c in Capacity if c in OUTSIDE},
+        choices={
+            str(c): terms.CAPACITY_WORDS[c].capitalize()
+            for c in Capacity
+            if c in NON_MEMBER_CAPACITIES
+        },
         coerce=Capacity,
         default=Capacity.PRESENTER,
     )
@@ -168,10 +174,12 @@ class GuestForm(SpanForm):
     def of(cls, facts: MinutesFacts, people: Sequence[PersonRow]) -> GuestForm:
         """Return the form with everybody in the register who is not on the roster yet."""
         form = cls()
-        there = {person.person_id for person in facts.attendees}
-        known = {str(row.id): row.label for row in people if row.id not in there}
-        form.person.choices = {str(NOBODY): "Ny person, skriv namnet nedan"} | known
-        form.choose_span(facts, everything="Hela sammanträdet")
+        attendee_person_ids = {person.person_id for person in facts.attendees}
+        person_choices = {
+            str(row.id): row.label for row in people if row.id not in attendee_person_ids
+        }
+        form.person.choices = {str(NOBODY): "Ny person, skriv namnet nedan"} | person_choices
+        form.choose_span(facts, whole_meeting_label="Hela sammanträdet")
         form.from_paragraph.validators = [Optional()]
         return form
 
@@ -191,7 +199,7 @@ KIND_CHOICES = {
     ChangeKind.WRITING: "Förde protokollet vid paragrafen",
     ChangeKind.ASIDE: "Deltog inte i beslutet i en fråga",
 }
-_FOR_SOME = {
+_CAPACITIES_BY_KIND = {
     ChangeKind.SERVING: frozenset({Capacity.SUBSTITUTE}),
     ChangeKind.CHAIRING: terms.BOARD,
     ChangeKind.ASIDE: terms.BOARD,
@@ -209,7 +217,7 @@ class ExceptionForm(SpanForm):
         description="Den som kom eller gick mitt i paragrafen räknas inte in i beslutsförheten.",
     )
     question = question_field()
-    replaces = SelectField("Tjänstgjorde för", [Optional()], coerce=as_id)
+    replaces = SelectField("Tjänstgjorde för", [Optional()], coerce=coerce_choice_id)
 
     @classmethod
     def of(
@@ -220,11 +228,11 @@ class ExceptionForm(SpanForm):
         ``offered`` are the regulars that the person may serve for (SUB).
         """
         form = cls()
-        kinds = [k for k in KIND_CHOICES if person.capacity in _FOR_SOME.get(k, Capacity)]
+        kinds = [k for k in KIND_CHOICES if person.capacity in _CAPACITIES_BY_KIND.get(k, Capacity)]
         form.kind.choices = {str(kind): KIND_CHOICES[kind] for kind in kinds}
         form.choose_span(facts)
-        empty = {str(_VACANT): "En vakant plats"} if vacant else {}
-        form.replaces.choices = named(offered, "Ingen vald") | empty
+        vacant_choice = {str(_VACANT): "En vakant plats"} if vacant else {}
+        form.replaces.choices = build_person_choices(offered, "Ingen vald") | vacant_choice
         return form
 
     @property
@@ -250,7 +258,9 @@ class DetailsForm(InlineConflictForm):
     def of(cls, person: Attendee) -> DetailsForm:
         """Return the form filled from the roster."""
         form = cls(obj=person)
-        allowed = OUTSIDE if person.capacity in OUTSIDE else {person.capacity}
+        allowed = (
+            NON_MEMBER_CAPACITIES if person.capacity in NON_MEMBER_CAPACITIES else {person.capacity}
+        )
         form.capacity.choices = {
             str(c): terms.CAPACITY_WORDS[c].capitalize() for c in Capacity if c in allowed
         }
@@ -260,9 +270,9 @@ class DetailsForm(InlineConflictForm):
 class DutiesForm(InlineConflictForm):
     """Who leads, who takes the minutes, who attests and when; and the meeting's real times."""
 
-    chair = SelectField("Ordförande", [Optional()], coerce=as_id)
-    secretary = SelectField("Sekreterare", [Optional()], coerce=as_id)
-    attesters = MultiCheckboxField("Justerare", coerce=as_id)
+    chair = SelectField("Ordförande", [Optional()], coerce=coerce_choice_id)
+    secretary = SelectField("Sekreterare", [Optional()], coerce=coerce_choice_id)
+    attesters = MultiCheckboxField("Justerare", coerce=coerce_choice_id)
     attestation_place = TextField(
         "Justeringens plats", limit=200, description="Som det ska stå i protokollet: på kansliet."
     )
@@ -277,18 +287,26 @@ class DutiesForm(InlineConflictForm):
     def of(cls, facts: MinutesFacts) -> DutiesForm:
         """Return the form filled from the minutes."""
         chair, secretary = facts.chair, facts.secretary
-        typed = ("attestation_place", "attestation_on", "attestation_time", "opened_at", "place")
+        copied_fields = (
+            "attestation_place",
+            "attestation_on",
+            "attestation_time",
+            "opened_at",
+            "place",
+        )
         form = cls(
-            data={name: getattr(facts, name) for name in (*typed, "closed_at")},
+            data={name: getattr(facts, name) for name in (*copied_fields, "closed_at")},
             chair=chair.id if chair else NOBODY,
             secretary=secretary.id if secretary else NOBODY,
             attesters=[person.id for person in facts.attesters],
             closed_on=facts.hours.other_day,
         )
         board = [p for p in facts.attendees if p.seated or p.substitute]
-        form.chair.choices = named(board, "Ingen vald")
-        form.secretary.choices = named(facts.attendees, "Ingen vald")
-        form.attesters.choices = named(p for p in board if p.present or p.attests or p.changes)
+        form.chair.choices = build_person_choices(board, "Ingen vald")
+        form.secretary.choices = build_person_choices(facts.attendees, "Ingen vald")
+        form.attesters.choices = build_person_choices(
+            p for p in board if p.present or p.attests or p.changes
+        )
         return form
 
     def duties(self) -> dict[str, Any]:
@@ -356,7 +374,7 @@ _NO_GROUND = ""
 LONG_GROUND = 200  # characters
 
 
-def _ground(value: Any) -> RecusalGround | None:
+def _coerce_ground(value: Any) -> RecusalGround | None:
     """Parse the chosen ground for recusal; empty gives None."""
     return RecusalGround(value) if value else None
 
@@ -364,12 +382,12 @@ def _ground(value: Any) -> RecusalGround | None:
 class RecusalForm(SpanForm):
     """A matter of recusal at one § or several."""
 
-    person = SelectField("Vem gäller det?", coerce=as_id)
+    person = SelectField("Vem gäller det?", coerce=coerce_choice_id)
     question = question_field()
     ground_kind = RadioField(
         "Grund i 6 kap. 28 § kommunallagen",
         [Optional()],
-        coerce=_ground,
+        coerce=_coerce_ground,
         choices={_NO_GROUND: "Anges inte"}
         | {str(ground): words for ground, words in roster.GROUND_WORDS.items()},
         default=_NO_GROUND,
@@ -379,28 +397,28 @@ class RecusalForm(SpanForm):
         limit=LONG_GROUND,
         description="Står inom parentes i protokollet, till exempel: ordförande i föreningen.",
     )
-    raised_by = SelectField("Vem väckte frågan?", [Optional()], coerce=as_id)
+    raised_by = SelectField("Vem väckte frågan?", [Optional()], coerce=coerce_choice_id)
     ruling = EnumRadioField(
         "Ställningstagande",
         roster.RULING_WORDS,
         "Välj om frågan prövades.",
         default=Ruling.UNDISPUTED,
     )
-    substitute = SelectField("Tjänstgör i stället", [Optional()], coerce=as_id)
+    substitute = SelectField("Tjänstgör i stället", [Optional()], coerce=coerce_choice_id)
 
     @classmethod
     def of(
-        cls, facts: MinutesFacts, offered: Sequence[tuple[int, str]], **asked: Any
+        cls, facts: MinutesFacts, offered: Sequence[tuple[int, str]], **prefill: Any
     ) -> RecusalForm:
         """Return the form with the roster as choices; ``offered`` are substitutes (SUB).
 
         Keyword arguments prefill it from a link: person, from_paragraph, ground.
         """
-        form = cls(data=asked)
-        form.person.choices = named(facts.attendees, "Välj en person")
-        form.raised_by.choices = named(facts.attendees, "Personen själv")
+        form = cls(data=prefill)
+        form.person.choices = build_person_choices(facts.attendees, "Välj en person")
+        form.raised_by.choices = build_person_choices(facts.attendees, "Personen själv")
         form.substitute.choices = {str(NOBODY): "Ingen ersättare"} | {
-            str(key): words for key, words in offered
+            str(attendee_id): choice_label for attendee_id, choice_label in offered
         }
         form.choose_span(facts)
         return form
@@ -426,14 +444,16 @@ class MovementForm(Form):
 
     prevent_double_submit = True
     paragraph = WholeNumberField("Paragraf", widget=HiddenInput())
-    person = SelectField("Vem?", [InputRequired("Välj vem som kom eller gick.")], coerce=as_id)
+    person = SelectField(
+        "Vem?", [InputRequired("Välj vem som kom eller gick.")], coerce=coerce_choice_id
+    )
     movement = RadioField("Vad hände?", [InputRequired("Välj om personen kom eller gick.")])
     at = TimeField("Klockslag")
 
     @classmethod
     def of(cls, facts: MinutesFacts, paragraph: ParagraphFacts) -> MovementForm:
         form = cls(paragraph=paragraph.id)
-        form.person.choices = {"": "Välj person"} | named(facts.attendees)
+        form.person.choices = {"": "Välj person"} | build_person_choices(facts.attendees)
         form.movement.choices = {
             "came": f"Kom före {paragraph.label}",
             **({"left_before": f"Gick före {paragraph.label}"} if paragraph.place > 1 else {}),

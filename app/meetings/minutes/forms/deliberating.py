@@ -28,10 +28,11 @@ from app.kernel.http.forms import (
 )
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes.domain import acts, ballots, options, outcomes, terms
-from app.meetings.minutes.domain.decision import decide
+from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.drafts import RULING_KEY
 from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.facts import (
+    ActFacts,
     BallotFacts,
     CandidateFacts,
     DissentFacts,
@@ -41,16 +42,15 @@ from app.meetings.minutes.domain.facts import (
     ParagraphFacts,
     PropositionFacts,
     StatementFacts,
-    Thing,
 )
 from app.meetings.minutes.domain.motions import (
     MOTION_WORDS,
     TAKES_SIDES,
-    may_move,
+    list_possible_movers,
     motion_sentence,
 )
 from app.meetings.minutes.domain.questions import list_pending
-from app.meetings.minutes.forms import NOBODY, named
+from app.meetings.minutes.forms import NOBODY, build_person_choices
 from app.meetings.minutes.forms.rulings import SETTLING, RulingFields
 from app.meetings.minutes.services.rulings import FIELD_PREFIX, find_matter
 
@@ -79,19 +79,19 @@ class ActForm(AtParagraphForm, forms.EditForm):
     @classmethod
     def filled(
         cls,
-        one: ParagraphFacts,
-        stored: Thing | None,
+        paragraph: ParagraphFacts,
+        stored: ActFacts | None,
         ruling: RulingFields | None = None,
         /,
         **values: Any,
     ) -> Self:
         """Return the form as it was posted, or filled with what is stored and these values."""
-        names: Iterable[str] = stored.__match_args__ if stored else ()
-        data = {name: getattr(stored, name) for name in names}
+        field_names: Iterable[str] = stored.__match_args__ if stored else ()
+        data = {name: getattr(stored, name) for name in field_names}
         data |= values | (ruling.data if ruling else {})
         version = stored and editing.content_version(stored)
         fields = ruling.fields if ruling else {}
-        form = cls.with_fields(fields, data=data, paragraph=one.id, version=version)
+        form = cls.with_fields(fields, data=data, paragraph=paragraph.id, version=version)
         form.prevent_double_submit = stored is None
         return form
 
@@ -121,25 +121,29 @@ class MotionForm(ActForm):
     withdrawn = BooleanField("Yrkandet är återtaget")
 
     @classmethod
-    def of(cls, facts: MinutesFacts, one: ParagraphFacts, motion: MotionFacts | None) -> Self:
+    def of(cls, facts: MinutesFacts, paragraph: ParagraphFacts, motion: MotionFacts | None) -> Self:
         """Return the form for a motion, or a new one; its current movers stay selectable."""
-        parts = one.draft.parts
+        parts = paragraph.draft.parts
         replaces_all = motion and motion.kind is terms.MotionKind.AMENDMENT and not motion.keys
         form = cls.filled(
-            one,
+            paragraph,
             motion,
-            _ruling_fields(facts, one, motion),
+            _build_ruling_fields(facts, paragraph, motion),
             parts=list(parts if replaces_all else motion.keys if motion else ()),
             target=(motion and motion.target_id) or NOBODY,
             reason=motion.ending.reason if motion and motion.ending else "",
             until=motion.ending.until if motion and motion.ending else None,
         )
-        moved = [person for person in facts.attendees if motion and person.id in motion.movers]
-        form.movers.choices = named([*may_move(facts.table, one.place), *moved])
+        current_movers = [
+            person for person in facts.attendees if motion and person.id in motion.movers
+        ]
+        form.movers.choices = build_person_choices(
+            [*list_possible_movers(facts.table, paragraph.place), *current_movers]
+        )
         form.parts.choices = {str(key): f"att {text}" for key, text in parts.items()}
         form.target.choices = {str(NOBODY): "Förslaget"} | {
-            str(other.id): motion_sentence(facts, one.place, other)
-            for other in one.deliberation.standing_motions
+            str(other.id): motion_sentence(facts, paragraph.place, other)
+            for other in paragraph.deliberation.standing_motions
             if other != motion and other.kind not in TAKES_SIDES
         }
         return form
@@ -168,21 +172,21 @@ class MotionForm(ActForm):
         )
 
 
-def _ruling_fields(
+def _build_ruling_fields(
     facts: MinutesFacts, paragraph: ParagraphFacts, motion: MotionFacts | None
 ) -> RulingFields | None:
     proposed = paragraph.draft.ruling
     matter = find_matter(db.session(), facts.body_id, paragraph.case_id) if proposed else None
     if matter is None:
         return None
-    shown = motion.ruling if motion else None
+    moved_ruling = motion.ruling if motion else None
     no_ruling = "Ändras inte" if len(paragraph.draft.parts) > 1 else ""
     return RulingFields(
-        matter, facts.held_on, shown, proposed, verdicts=SETTLING, no_ruling=no_ruling
+        matter, facts.held_on, moved_ruling, proposed, verdicts=SETTLING, no_ruling=no_ruling
     )
 
 
-def _list_pairs(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Sides]:
+def _map_sides_by_token(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Sides]:
     """Return each question both ways round by its token, those left to put first."""
     ordered = dict.fromkeys([*list_pending(facts, paragraph), *options.list_questions(paragraph)])
     return {
@@ -193,7 +197,7 @@ def _list_pairs(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Sid
     }
 
 
-def _token(side: Option | None, other: Option | None) -> str | None:
+def _build_sides_token(side: Option | None, other: Option | None) -> str | None:
     return f"{side.token}-{other.token}" if side and other else None
 
 
@@ -216,22 +220,30 @@ class PropositionForm(ActForm):
     )
 
     @classmethod
-    def of(cls, facts: MinutesFacts, one: ParagraphFacts, put: PropositionFacts | None) -> Self:
-        form = cls.filled(one, put, finding=put and _token(put.winner, put.loser))
-        form.pairs = _list_pairs(facts, one)
+    def of(
+        cls, facts: MinutesFacts, paragraph: ParagraphFacts, proposition: PropositionFacts | None
+    ) -> Self:
+        form = cls.filled(
+            paragraph,
+            proposition,
+            finding=proposition and _build_sides_token(proposition.winner, proposition.loser),
+        )
+        form.pairs = _map_sides_by_token(facts, paragraph)
         form.finding.choices = {
             token: _POINT_OF_ORDER
             if question == options.POINT_OF_ORDER
-            else f"Proposition på {options.word_question(facts, one, question)}: "
-            f"{options.word_option(facts, one, question, side).found}."
+            else f"Proposition på {options.word_question(facts, paragraph, question)}: "
+            f"{options.word_option(facts, paragraph, question, side).found}."
             for token, (question, side) in form.pairs.items()
         }
         return form
 
     def to_fact(self, proposition_id: int) -> PropositionFacts:
         question, winner = self.pairs[self.finding.data]
-        asked, found = self.asked.data or "", self.found.data or ""
-        return PropositionFacts(proposition_id, asked, found, winner, question.opposite(winner))
+        question_text, finding_text = self.asked.data or "", self.found.data or ""
+        return PropositionFacts(
+            proposition_id, question_text, finding_text, winner, question.opposite(winner)
+        )
 
 
 class DissentForm(ActForm):
@@ -253,18 +265,22 @@ class DissentForm(ActForm):
     )
 
     @classmethod
-    def of(cls, facts: MinutesFacts, one: ParagraphFacts, dissent: DissentFacts | None) -> Self:
+    def of(
+        cls, facts: MinutesFacts, paragraph: ParagraphFacts, dissent: DissentFacts | None
+    ) -> Self:
         """Return the form for a dissent; during the meeting a new one defaults to now."""
         if dissent is None:
             now = clock.local_now().time() if facts.state is MeetingState.IN_SESSION else None
-            form = cls.filled(one, None, notified_at=now)
+            form = cls.filled(paragraph, None, notified_at=now)
         else:
-            motion = dissent.motion_id or NOBODY
-            form = cls.filled(one, dissent, person=dissent.attendee_id, motion=motion)
-        form.person.choices = named(acts.may_dissent(facts, one.place))
+            motion_id = dissent.motion_id or NOBODY
+            form = cls.filled(paragraph, dissent, person=dissent.attendee_id, motion=motion_id)
+        form.person.choices = build_person_choices(
+            acts.list_possible_dissenters(facts, paragraph.place)
+        )
         form.motion.choices = {str(NOBODY): "Inget yrkande"} | {
-            str(each.id): motion_sentence(facts, one.place, each)
-            for each in one.deliberation.standing_motions
+            str(standing_motion.id): motion_sentence(facts, paragraph.place, standing_motion)
+            for standing_motion in paragraph.deliberation.standing_motions
         }
         return form
 
@@ -294,11 +310,13 @@ class StatementForm(ActForm):
     )
 
     @classmethod
-    def of(cls, facts: MinutesFacts, one: ParagraphFacts, stored: StatementFacts | None) -> Self:
+    def of(
+        cls, facts: MinutesFacts, paragraph: ParagraphFacts, stored: StatementFacts | None
+    ) -> Self:
         """Return the form of a statement, or an empty one."""
-        form = cls.filled(one, stored, person=stored and (stored.attendee_id or NOBODY))
+        form = cls.filled(paragraph, stored, person=stored and (stored.attendee_id or NOBODY))
         nobody = "Ingen särskild, antecknas till protokollet"
-        form.person.choices = named(facts.table.present(one.place), nobody)
+        form.person.choices = build_person_choices(facts.table.present(paragraph.place), nobody)
         return form
 
     def to_fact(self, statement_id: int) -> StatementFacts:
@@ -313,46 +331,52 @@ class NotTakingPartForm(AtParagraphForm, forms.InlineConflictForm):
     people = MultiCheckboxField("Deltar inte i beslutet", coerce=forms.coerce_id)
 
     @classmethod
-    def of(cls, facts: MinutesFacts, one: ParagraphFacts) -> Self:
+    def of(cls, facts: MinutesFacts, paragraph: ParagraphFacts) -> Self:
         """Return the form with the serving and the already marked people as choices."""
-        marked = one.deliberation.not_taking_part
-        form = cls(data={"paragraph": one.id, "people": list(marked)})
-        serving = [service.person for service in facts.table.serving(one.place)]
-        form.people.choices = named([*serving, *(p for p in facts.attendees if p.id in marked)])
+        marked_ids = paragraph.deliberation.not_taking_part
+        form = cls(data={"paragraph": paragraph.id, "people": list(marked_ids)})
+        serving = [service.person for service in facts.table.serving(paragraph.place)]
+        form.people.choices = build_person_choices(
+            [*serving, *(p for p in facts.attendees if p.id in marked_ids)]
+        )
         return form
 
 
-OPEN, SECRET, SLIPS, SHOWN = "oppen", "sluten", "val", "oppet-val"
-WAY_WORDS = {
+OPEN, SECRET, SECRET_ELECTION, OPEN_ELECTION = "oppen", "sluten", "val", "oppet-val"
+BALLOT_METHOD_LABELS = {
     OPEN: "Öppen omröstning",
     SECRET: "Sluten omröstning",
-    SLIPS: "Val med slutna sedlar",
-    SHOWN: "Öppet val",
+    SECRET_ELECTION: "Val med slutna sedlar",
+    OPEN_ELECTION: "Öppet val",
 }
-_WAYS = {
+_BALLOT_METHODS = {
     OPEN: (terms.BallotKind.QUESTION, False),
     SECRET: (terms.BallotKind.QUESTION, True),
-    SLIPS: (terms.BallotKind.ELECTION, True),
-    SHOWN: (terms.BallotKind.ELECTION, False),
+    SECRET_ELECTION: (terms.BallotKind.ELECTION, True),
+    OPEN_ELECTION: (terms.BallotKind.ELECTION, False),
 }
 # The form values are Swedish, since the edit conflict page displays them.
 _CHOICES = {"ja": terms.Choice.YES, "nej": terms.Choice.NO, "avstår": terms.Choice.ABSTAINS}
-_SENT = {choice: word for word, choice in _CHOICES.items()}
-_SPARE = 3  # empty rows for candidates
-_MOST = 20
-_COUNT = [Optional(), NumberRange(min=0, message="Antalet kan inte vara negativt.")]
+_FORM_VALUES = {choice: word for word, choice in _CHOICES.items()}
+_SPARE_CANDIDATE_ROWS = 3  # empty rows for candidates
+_MAX_CANDIDATES = 20
+_COUNT_VALIDATORS = [Optional(), NumberRange(min=0, message="Antalet kan inte vara negativt.")]
 
 
-def way_of(ballot: BallotFacts) -> str:
+def get_ballot_method(ballot: BallotFacts) -> str:
     """Return the URL slug for how a ballot is held: open, secret or an election."""
-    return next(way for way, kept in _WAYS.items() if kept == (ballot.kind, ballot.secret))
+    return next(
+        method
+        for method, kind_and_secrecy in _BALLOT_METHODS.items()
+        if kind_and_secrecy == (ballot.kind, ballot.secret)
+    )
 
 
 class Count(WholeNumberField):
     """How many votes; empty is none yet."""
 
     def __init__(self, label: str, **kwargs: Any) -> None:
-        super().__init__(label, validators=_COUNT, **kwargs)
+        super().__init__(label, validators=_COUNT_VALIDATORS, **kwargs)
 
 
 class VoteField(RadioField):
@@ -400,7 +424,9 @@ class BallotForm(ActForm):
     no_means = TextField("Nej-röst innebär", limit=500)
     majority = SelectField(
         "Majoritet",
-        choices={str(one): words for one, words in ballots.MAJORITY_WORDS.items()},
+        choices={
+            str(majority_kind): words for majority_kind, words in ballots.MAJORITY_WORDS.items()
+        },
         coerce=terms.Majority,
         default=terms.Majority.SIMPLE,
     )
@@ -408,7 +434,7 @@ class BallotForm(ActForm):
     yes_count = Count("Ja-röster")
     no_count = Count("Nej-röster")
     abstain_count = Count("Avstår eller blank")
-    candidates = FieldList(FormField(CandidateRow), "Kandidater", max_entries=_MOST)
+    candidates = FieldList(FormField(CandidateRow), "Kandidater", max_entries=_MAX_CANDIDATES)
     casting = VoteField(
         "Ordförandens utslagsröst",
         choices={sent: ballots.CHOICE_WORDS[_CHOICES[sent]] for sent in ("ja", "nej")},
@@ -421,45 +447,45 @@ class BallotForm(ActForm):
     def of(
         cls,
         facts: MinutesFacts,
-        one: ParagraphFacts,
+        paragraph: ParagraphFacts,
         ballot: BallotFacts,
         stored: BallotFacts | None,
     ) -> Self:
         """Return the form for a ballot, with a row per voter and spare candidate rows."""
-        voted = {key: _SENT[choice] for key, choice in ballot.votes}
-        people = ballots.entitled(facts, one.place, ballot.question)
+        votes_by_id = {attendee_id: _FORM_VALUES[choice] for attendee_id, choice in ballot.votes}
+        voters = ballots.list_voters(facts, paragraph.place, ballot.question)
         values = asdict(ballot) | {
-            "votes": [{"person": p.id, "choice": voted.get(p.id, "")} for p in people],
-            "casting": _SENT[ballot.casting] if ballot.casting else "",
-            "sides": _token(ballot.yes, ballot.no),
+            "votes": [{"person": p.id, "choice": votes_by_id.get(p.id, "")} for p in voters],
+            "casting": _FORM_VALUES[ballot.casting] if ballot.casting else "",
+            "sides": _build_sides_token(ballot.yes, ballot.no),
         }
         if ballot.kind is terms.BallotKind.ELECTION and not ballot.candidates:
-            values["candidates"] = [{"name": "", "votes": None}] * _SPARE
-        form = cls.filled(one, stored, **values)
-        form.way, form.question = way_of(ballot), ballot.question
-        form.pairs = _list_pairs(facts, one)
+            values["candidates"] = [{"name": "", "votes": None}] * _SPARE_CANDIDATE_ROWS
+        form = cls.filled(paragraph, stored, **values)
+        form.way, form.question = get_ballot_method(ballot), ballot.question
+        form.pairs = _map_sides_by_token(facts, paragraph)
         form.sides.choices = {
-            token: _describe_sides(facts, one, *sides) for token, sides in form.pairs.items()
+            token: _describe_sides(facts, paragraph, *sides) for token, sides in form.pairs.items()
         }
         return form
 
-    def all_yes(self) -> None:
+    def set_all_yes(self) -> None:
         """Set every vote to yes, so that only the other votes need marking."""
         for entry in self.votes:
-            entry.form.choice.data = _SENT[terms.Choice.YES]
+            entry.form.choice.data = _FORM_VALUES[terms.Choice.YES]
 
-    def suggest_casting(self, own: terms.Choice | None) -> None:
+    def suggest_casting(self, chair_vote: terms.Choice | None) -> None:
         """Prefill the casting vote with the chair's own vote (rule F14)."""
-        self.casting.data = _SENT[own] if own else ""
+        self.casting.data = _FORM_VALUES[chair_vote] if chair_vote else ""
 
     def add_candidates(self) -> None:
         """Append more empty candidate rows."""
-        for _ in range(min(_SPARE, _MOST - len(self.candidates))):
+        for _ in range(min(_SPARE_CANDIDATE_ROWS, _MAX_CANDIDATES - len(self.candidates))):
             self.candidates.append_entry()
 
     def to_fact(self, ballot_id: int) -> BallotFacts:
         """Convert the submitted form to ``BallotFacts``."""
-        kind, secret = _WAYS[self.way]
+        kind, secret = _BALLOT_METHODS[self.way]
         question, yes = self.pairs.get(self.sides.data or "", (None, None))
         return BallotFacts(
             **self.service_kwargs_except(
@@ -496,18 +522,20 @@ def _describe_sides(
     return f"Ja: {first}. Nej: {second}."
 
 
-def new_ballot(way: str, like: BallotFacts) -> BallotFacts:
+def new_ballot(method: str, template: BallotFacts) -> BallotFacts:
     """Return an empty ballot on another ballot's question; an unknown method means open."""
-    kind, secret = _WAYS.get(way, _WAYS[OPEN])
+    kind, secret = _BALLOT_METHODS.get(method, _BALLOT_METHODS[OPEN])
     if kind is terms.BallotKind.ELECTION:
         return BallotFacts(0, kind, secret)
-    return BallotFacts(0, kind, secret, like.yes_means, like.no_means, yes=like.yes, no=like.no)
+    return BallotFacts(
+        0, kind, secret, template.yes_means, template.no_means, yes=template.yes, no=template.no
+    )
 
 
-_NEXT = ""
+_NEXT_MEETING = ""
 
 
-def _day(value: Any) -> date | None:
+def _coerce_day(value: Any) -> date | None:
     """Parse the chosen day; an invalid one counts as none chosen."""
     if isinstance(value, date):
         return value
@@ -527,7 +555,7 @@ class OutcomeForm(AtParagraphForm, forms.InlineConflictForm):
         "kvar. Utan kryss gäller det hela ärendet.",
         coerce=int,
     )
-    meeting = SelectField("Till", [Optional()], coerce=_day)
+    meeting = SelectField("Till", [Optional()], coerce=_coerce_day)
     until = DateField("Eller en annan dag")
     reason = LongTextField(
         "Mottagare eller skäl",
@@ -546,28 +574,30 @@ class OutcomeForm(AtParagraphForm, forms.InlineConflictForm):
         chosen: str = "",
     ) -> OutcomeForm:
         """Return the form with the allowed outcomes (rule F13) and the coming meeting days."""
-        planned = list(days)
+        meeting_days = list(days)
         until = paragraph.tabled_until
-        postponed = decide(facts, paragraph).postponements
+        postponements = compute_decision(facts, paragraph).postponements
         form = cls(
             data={
                 "outcome": str(paragraph.outcome),
-                "part": list(postponed[0].keys) if postponed else [],
-                "meeting": until if until in planned else None,
-                "until": None if until in planned else until,
+                "part": list(postponements[0].keys) if postponements else [],
+                "meeting": until if until in meeting_days else None,
+                "until": None if until in meeting_days else until,
                 "reason": paragraph.outcome_reason,
                 "paragraph": paragraph.id,
             }
         )
         if chosen and not form.is_submitted():
             form.outcome.data = chosen
-        offered = {*outcomes.outcomes_offered(quorum=quorum), paragraph.outcome}
+        offered = {*outcomes.list_allowed_outcomes(has_quorum=quorum), paragraph.outcome}
         form.outcome.choices = {
-            str(one): word for one, word in outcomes.OUTCOME_WORDS.items() if one in offered
+            str(outcome): word
+            for outcome, word in outcomes.OUTCOME_WORDS.items()
+            if outcome in offered
         }
         form.part.choices = {str(key): f"att {text}" for key, text in paragraph.draft.parts.items()}
-        form.meeting.choices = {_NEXT: "Nästa sammanträde"} | {
-            day.isoformat(): f"Sammanträdet {ui.long_date(day)}" for day in planned
+        form.meeting.choices = {_NEXT_MEETING: "Nästa sammanträde"} | {
+            day.isoformat(): f"Sammanträdet {ui.long_date(day)}" for day in meeting_days
         }
         form.meeting.process_data(form.meeting.data)
         return form

@@ -75,8 +75,8 @@ class RulingFields:
 
     @cached_property
     def terms(self) -> list[TermField]:
-        every = (*self.matter.fields, *_POSTPONING_TERMS)
-        return [term for term in every if not set(term.verdicts).isdisjoint(self.verdicts)]
+        all_terms = (*self.matter.fields, *_POSTPONING_TERMS)
+        return [term for term in all_terms if not set(term.verdicts).isdisjoint(self.verdicts)]
 
     @property
     def fields(self) -> dict[str, Any]:

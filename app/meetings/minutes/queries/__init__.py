@@ -1,13 +1,13 @@
 """Queries on minutes that other packages may use."""
 
 from app.meetings.minutes.queries.frozen import (
-    attestation,
-    current_version,
-    immediate_versions,
+    find_current_version,
+    find_version_id_of_record,
+    get_attestation_dates,
+    get_version,
     is_attested_immediately,
-    version,
-    version_behind,
-    voided_versions,
+    list_immediate_versions,
+    list_voided_versions,
 )
 from app.meetings.minutes.queries.treatments import (
     Treatment,
@@ -17,8 +17,13 @@ from app.meetings.minutes.queries.treatments import (
 )
 from app.meetings.minutes.queries.whole import (
     has_deliberation,
-    minutes_whole,
-    read_alone,
+    load_minutes,
+    load_single_paragraph,
     with_saved_paragraph,
 )
-from app.meetings.minutes.queries.writing import numbers_in, paragraph, paragraphs_of, unsaved
+from app.meetings.minutes.queries.writing import (
+    get_paragraph,
+    list_paragraphs,
+    list_unsaved_texts,
+    list_used_numbers,
+)

@@ -78,65 +78,71 @@ class SigningRow:
     over_on: date  # when the meeting ended
 
 
-def signing(session: Session, meeting_id: int) -> list[SigningRow]:
+def list_signing_status(session: Session, meeting_id: int) -> list[SigningRow]:
     """List the signers of a meeting's frozen minutes and whether each has signed."""
-    given = Attestation.id.is_not(None).label("signed")
+    has_signed = Attestation.id.is_not(None).label("signed")
     statement = (
-        of_signers(Signer.name, given).where(versions_of(meeting_id, None)).order_by(Signer.id)
+        select_current_signers(Signer.name, has_signed)
+        .where(is_version_of(meeting_id, None))
+        .order_by(Signer.id)
     )
     return db.fetch_all(session, SigningRow, statement)
 
 
-def of_signers(*columns: Any) -> Select[*tuple[Any, ...]]:
+def select_current_signers(*columns: Any) -> Select[*tuple[Any, ...]]:
     """Select the signers of unvoided versions, their meeting's end date and more columns."""
     return (
-        select(Signer.person_id, over_on().label("over_on"), *columns)
+        select(Signer.person_id, meeting_end_date().label("over_on"), *columns)
         .join(MinutesVersion, MinutesVersion.id == Signer.minutes_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
         .outerjoin(Minutes, Minutes.meeting_id == Meeting.id)
-        .outerjoin(Attestation, _given())
+        .outerjoin(Attestation, _attestation_matches_signer())
         .where(MinutesVersion.voided_at.is_(None))
     )
 
 
-def over_on() -> ColumnElement[date]:
+def meeting_end_date() -> ColumnElement[date]:
     """Build the SQL expression for a meeting's actual or planned end date; needs Minutes."""
-    held = func.coalesce(Minutes.closed_on, Meeting.held_on)
-    planned = func.coalesce(Meeting.ends_on, Meeting.held_on)
-    return case((Minutes.closed_at.is_not(None), held), else_=planned)
+    actual_end = func.coalesce(Minutes.closed_on, Meeting.held_on)
+    planned_end = func.coalesce(Meeting.ends_on, Meeting.held_on)
+    return case((Minutes.closed_at.is_not(None), actual_end), else_=planned_end)
 
 
-def attestation(session: Session, meeting_id: int) -> AttestationDates:
+def get_attestation_dates(session: Session, meeting_id: int) -> AttestationDates:
     """Return when the meeting's signers are reminded, and the last day (rule K7)."""
-    minutes = select(over_on()).outerjoin_from(Meeting, Minutes, Minutes.meeting_id == Meeting.id)
-    day = session.scalars(minutes.where(Meeting.id == meeting_id)).one()
+    statement = select(meeting_end_date()).outerjoin_from(
+        Meeting, Minutes, Minutes.meeting_id == Meeting.id
+    )
+    day = session.scalars(statement.where(Meeting.id == meeting_id)).one()
     return attestation_dates(day, organisation.get_charter(session))
 
 
-def _given() -> ColumnElement[bool]:
+def _attestation_matches_signer() -> ColumnElement[bool]:
     return and_(
         Attestation.minutes_version_id == Signer.minutes_version_id,
         Attestation.person_id == Signer.person_id,
     )
 
 
-def waiting_signatures(session: Session) -> list[WaitingRow]:
+def list_waiting_signatures(session: Session) -> list[WaitingRow]:
     """List all missing signatures on frozen minutes and §§, in one statement."""
     return db.fetch_all(session, WaitingRow, _select_waiting_signatures())
 
 
 @prepared
 def _select_waiting_signatures() -> Statement:
-    frozen = or_(MinutesVersion.paragraph_id.is_not(None), Meeting.state == MeetingState.FROZEN)
+    is_frozen = or_(MinutesVersion.paragraph_id.is_not(None), Meeting.state == MeetingState.FROZEN)
     return (
-        of_signers(Meeting.day.label("held_on"), Signer.name, Meeting.body_id, Paragraph.number)
+        select_current_signers(
+            Meeting.day.label("held_on"), Signer.name, Meeting.body_id, Paragraph.number
+        )
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
-        .where(frozen, Attestation.id.is_(None))
+        .where(is_frozen, Attestation.id.is_(None))
         .order_by(Meeting.held_on, Signer.id)
     )
 
 
-def with_signatures() -> Select[MinutesVersion]:
+def select_versions_with_signatures() -> Select[MinutesVersion]:
     """Select versions with file, signers and signatures, refreshed from the database."""
     return (
         select(MinutesVersion)
@@ -149,24 +155,26 @@ def with_signatures() -> Select[MinutesVersion]:
     )
 
 
-def current_version(
+def find_current_version(
     session: Session, meeting_id: int, paragraph_id: int | None = None
 ) -> MinutesVersion | None:
     """Return the unvoided frozen version with signers and signatures; None while drafting.
 
     With ``paragraph_id``, that of a § attested at once (rule IMM).
     """
-    holds = MinutesVersion.voided_at.is_(None)
-    return session.scalar(with_signatures().where(versions_of(meeting_id, paragraph_id), holds))
+    not_voided = MinutesVersion.voided_at.is_(None)
+    return session.scalar(
+        select_versions_with_signatures().where(is_version_of(meeting_id, paragraph_id), not_voided)
+    )
 
 
-def versions_of(meeting_id: int, paragraph_id: int | None) -> ColumnElement[bool]:
+def is_version_of(meeting_id: int, paragraph_id: int | None) -> ColumnElement[bool]:
     """Build the SQL condition for versions of the whole minutes, or of one § attested alone."""
-    own = MinutesVersion.paragraph_id == paragraph_id  # None: IS NULL
-    return and_(MinutesVersion.meeting_id == meeting_id, own)
+    matches_paragraph = MinutesVersion.paragraph_id == paragraph_id  # None: IS NULL
+    return and_(MinutesVersion.meeting_id == meeting_id, matches_paragraph)
 
 
-def version_behind(session: Session, record_id: int) -> int | None:
+def find_version_id_of_record(session: Session, record_id: int) -> int | None:
     """Return the id of the attested version that a record in the register holds, or None."""
     return session.scalar(
         select(MinutesVersion.id)
@@ -175,7 +183,7 @@ def version_behind(session: Session, record_id: int) -> int | None:
     )
 
 
-class VersionBehind(NamedTuple):
+class RecordVersion(NamedTuple):
     """The attested version that a record holds; ``number`` is that of a § attested at once."""
 
     record_id: int
@@ -183,13 +191,13 @@ class VersionBehind(NamedTuple):
     number: int | None
 
 
-def versions_behind(session: Session, records: Collection[int]) -> list[VersionBehind]:
+def list_versions_of_records(session: Session, record_ids: Collection[int]) -> list[RecordVersion]:
     """Return the attested versions that records in the register hold, with their meetings."""
     rows = session.execute(
         select(RecordFile.record_id, MinutesVersion, Paragraph.number)
         .join(MinutesVersion, MinutesVersion.file_version_id == RecordFile.file_version_id)
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
-        .where(RecordFile.record_id.in_(records))
+        .where(RecordFile.record_id.in_(record_ids))
         .order_by(RecordFile.record_id)
         .options(
             joinedload(MinutesVersion.meeting).joinedload(Meeting.body),
@@ -197,39 +205,41 @@ def versions_behind(session: Session, records: Collection[int]) -> list[VersionB
             selectinload(MinutesVersion.attestations),
         )
     )
-    return [VersionBehind(row.record_id, row.MinutesVersion, row.number) for row in rows]
+    return [RecordVersion(row.record_id, row.MinutesVersion, row.number) for row in rows]
 
 
-def version(session: Session, version_id: int) -> MinutesVersion:
+def get_version(session: Session, version_id: int) -> MinutesVersion:
     """Return one frozen version with signers and signatures; raises NotFound."""
-    found = session.scalar(with_signatures().where(MinutesVersion.id == version_id))
-    return db.or_404(found)
+    minutes_version = session.scalar(
+        select_versions_with_signatures().where(MinutesVersion.id == version_id)
+    )
+    return db.or_404(minutes_version)
 
 
-def versions(
+def list_versions(
     session: Session, meeting_id: int, paragraph_id: int | None = None
 ) -> Sequence[MinutesVersion]:
     """Return all frozen versions of the minutes, or of one §, the oldest first."""
     return session.scalars(
         select(MinutesVersion)
-        .where(versions_of(meeting_id, paragraph_id))
+        .where(is_version_of(meeting_id, paragraph_id))
         .order_by(MinutesVersion.number)
         .options(joinedload(MinutesVersion.file_version))
     ).all()
 
 
-def voided_versions(
+def list_voided_versions(
     session: Session, meeting_id: int, paragraph_id: int | None = None
 ) -> Sequence[MinutesVersion]:
     """Return the versions that unlocking has voided (rule UNL), the newest first."""
     return session.scalars(
         select(MinutesVersion)
-        .where(versions_of(meeting_id, paragraph_id), MinutesVersion.voided_at.is_not(None))
+        .where(is_version_of(meeting_id, paragraph_id), MinutesVersion.voided_at.is_not(None))
         .order_by(MinutesVersion.number.desc())
     ).all()
 
 
-def unnumbered(session: Session, meeting_id: int) -> Sequence[Paragraph]:
+def list_unnumbered_paragraphs(session: Session, meeting_id: int) -> Sequence[Paragraph]:
     """Return the §§ that have no number yet, in order."""
     return session.scalars(
         select(Paragraph)
@@ -238,7 +248,7 @@ def unnumbered(session: Session, meeting_id: int) -> Sequence[Paragraph]:
     ).all()
 
 
-def items_left_out(session: Session, meeting_id: int) -> list[tuple[int, str]]:
+def list_items_left_out(session: Session, meeting_id: int) -> list[tuple[int, str]]:
     """Return (position, heading) of the items on the agenda that no § is about."""
     rows = session.execute(
         select(AgendaItem.position, AgendaItem.heading)
@@ -254,7 +264,7 @@ def items_left_out(session: Session, meeting_id: int) -> list[tuple[int, str]]:
     return [(position, heading) for position, heading in rows]
 
 
-def extracts(session: Session, meeting_id: int) -> Sequence[Extract]:
+def list_extracts(session: Session, meeting_id: int) -> Sequence[Extract]:
     """Return the extracts that have been taken of the meeting's minutes, the newest first."""
     return session.scalars(
         select(Extract)
@@ -270,32 +280,36 @@ def listed_states(*, attested_only: bool) -> list[MeetingState]:
     return [*sorted(ATTESTED), *([] if attested_only else [MeetingState.FROZEN])]
 
 
-def decision_years(session: Session, *, attested_only: bool) -> dict[int, bool]:
+def map_decision_years(session: Session, *, attested_only: bool) -> dict[int, bool]:
     """Return the years that have §§, the newest first, and whether some are from before Klubba."""
     rows = db.fetch_rows(
-        session, _decision_years(states=listed_states(attested_only=attested_only))
+        session, _select_decision_years(states=listed_states(attested_only=attested_only))
     )
-    found = {(int(row.year), bool(row.earlier)) for row in rows}
-    return {year: (year, True) in found for year, _ in sorted(found, reverse=True)}
+    year_sources = {(int(row.year), bool(row.earlier)) for row in rows}
+    return {year: (year, True) in year_sources for year, _ in sorted(year_sources, reverse=True)}
 
 
-def _decision_years(*, states: Sequence[MeetingState]) -> Statement:
+def _select_decision_years(*, states: Sequence[MeetingState]) -> Statement:
     numbered = select(Paragraph.id).where(
         Paragraph.meeting_id == Meeting.id, Paragraph.number.is_not(None)
     )
-    own = select(part_of("year", Meeting.held_on).label("year"), false().label("earlier"))
-    earlier = select(part_of("year", EarlierMinutes.held_on), true())
-    return own.where(Meeting.state.in_(states), numbered.exists()).union(earlier)
+    klubba_years = select(part_of("year", Meeting.held_on).label("year"), false().label("earlier"))
+    imported_years = select(part_of("year", EarlierMinutes.held_on), true())
+    return klubba_years.where(Meeting.state.in_(states), numbered.exists()).union(imported_years)
 
 
-def decisions(session: Session, *, year: int, attested_only: bool) -> list[DecisionRow]:
+def list_decisions(session: Session, *, year: int, attested_only: bool) -> list[DecisionRow]:
     """Return the year's §§ by body and number with their decisions, in two statements."""
     states = listed_states(attested_only=attested_only)
     first, last = date(year, 1, 1), date(year, 12, 31)
     clauses: dict[int, tuple[str, ...]] = {}
-    for row in db.fetch_rows(session, _clauses_of(states=states, first=first, last=last)):
+    for row in db.fetch_rows(
+        session, _select_decision_clauses(states=states, first=first, last=last)
+    ):
         clauses[row.paragraph_id] = (*clauses.get(row.paragraph_id, ()), row.text)
-    rows = db.fetch_rows(session, _paragraphs_of(states=states, first=first, last=last)).mappings()
+    rows = db.fetch_rows(
+        session, _select_decision_paragraphs(states=states, first=first, last=last)
+    ).mappings()
     return [DecisionRow(**row, clauses=clauses.get(row["paragraph_id"], ())) for row in rows]
 
 
@@ -303,7 +317,7 @@ def is_attested_immediately() -> ColumnElement[bool]:
     """Build the SQL condition that a § is fully attested by itself (rule IMM)."""
     unsigned = (
         select(Signer.id)
-        .outerjoin(Attestation, _given())
+        .outerjoin(Attestation, _attestation_matches_signer())
         .where(Signer.minutes_version_id == MinutesVersion.id, Attestation.id.is_(None))
     )
     return Paragraph.id.in_(
@@ -315,7 +329,9 @@ def is_attested_immediately() -> ColumnElement[bool]:
     )
 
 
-def _numbered(states: Sequence[MeetingState], first: date, last: date) -> ColumnElement[bool]:
+def _is_listed_paragraph(
+    states: Sequence[MeetingState], first: date, last: date
+) -> ColumnElement[bool]:
     return and_(
         or_(Meeting.state.in_(states), is_attested_immediately()),
         Meeting.held_on.between(first, last),
@@ -323,12 +339,14 @@ def _numbered(states: Sequence[MeetingState], first: date, last: date) -> Column
     )
 
 
-def _clauses_of(*, states: Sequence[MeetingState], first: date, last: date) -> Statement:
+def _select_decision_clauses(
+    *, states: Sequence[MeetingState], first: date, last: date
+) -> Statement:
     # By a join, SQLite would go through the clauses of every year.
     paragraphs = (
         select(Paragraph.id)
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
-        .where(_numbered(states, first, last))
+        .where(_is_listed_paragraph(states, first, last))
     )
     return (
         select(DecisionClause.paragraph_id, DecisionClause.text)
@@ -338,7 +356,9 @@ def _clauses_of(*, states: Sequence[MeetingState], first: date, last: date) -> S
 
 
 @prepared
-def _paragraphs_of(*, states: Sequence[MeetingState], first: date, last: date) -> Statement:
+def _select_decision_paragraphs(
+    *, states: Sequence[MeetingState], first: date, last: date
+) -> Statement:
     return (
         select(
             Paragraph.id.label("paragraph_id"),
@@ -355,30 +375,30 @@ def _paragraphs_of(*, states: Sequence[MeetingState], first: date, last: date) -
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
         .join(Body, Body.id == Meeting.body_id)
         .outerjoin(Case, Case.id == Paragraph.case_id)
-        .where(_numbered(states, first, last))
+        .where(_is_listed_paragraph(states, first, last))
         .order_by(Body.id, Paragraph.number)
     )
 
 
-def signs_with_annex(session: Session, actor: Actor, annex: AnnexRow) -> bool:
+def is_signer_for_annex(session: Session, actor: Actor, annex: AnnexRow) -> bool:
     """Return whether the user is a signer of frozen minutes or a § that has this annex."""
-    its = or_(
+    covers_annex = or_(
         MinutesVersion.paragraph_id.is_(None), Paragraph.agenda_item_id == Annex.agenda_item_id
     )
-    found = session.scalar(
+    signer_id = session.scalar(
         select(Signer.id)
         .join(MinutesVersion, MinutesVersion.id == Signer.minutes_version_id)
         .join(Annex, Annex.meeting_id == MinutesVersion.meeting_id)
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
-        .where(Annex.id == annex.id, Signer.person_id == actor.person_id, its)
+        .where(Annex.id == annex.id, Signer.person_id == actor.person_id, covers_annex)
     )
-    return found is not None
+    return signer_id is not None
 
 
-def immediate_versions(session: Session, meeting_id: int) -> Sequence[MinutesVersion]:
+def list_immediate_versions(session: Session, meeting_id: int) -> Sequence[MinutesVersion]:
     """Return the unvoided versions of the §§ attested at once, in § order (IMM)."""
     return session.scalars(
-        with_signatures()
+        select_versions_with_signatures()
         .join(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
         .where(MinutesVersion.meeting_id == meeting_id, MinutesVersion.voided_at.is_(None))
         .order_by(Paragraph.position, Paragraph.id)
@@ -387,13 +407,13 @@ def immediate_versions(session: Session, meeting_id: int) -> Sequence[MinutesVer
 
 def has_immediate_version(session: Session, paragraph_id: int) -> bool:
     """Return whether a § is currently frozen by itself, fully signed or not."""
-    held = select(MinutesVersion.id).where(
+    statement = select(MinutesVersion.id).where(
         MinutesVersion.paragraph_id == paragraph_id, MinutesVersion.voided_at.is_(None)
     )
-    return session.scalar(held.limit(1)) is not None
+    return session.scalar(statement.limit(1)) is not None
 
 
-def immediate_facts(session: Session, meeting_id: int) -> dict[int, ImmediateFacts]:
+def map_immediate_facts(session: Session, meeting_id: int) -> dict[int, ImmediateFacts]:
     """Return the unvoided version of each § that is frozen by itself, by § id."""
     rows = session.execute(
         select(
@@ -403,7 +423,7 @@ def immediate_facts(session: Session, meeting_id: int) -> dict[int, ImmediateFac
             func.max(Attestation.attested_on).label("attested_on"),
         )
         .join(Signer, Signer.minutes_version_id == MinutesVersion.id)
-        .outerjoin(Attestation, _given())
+        .outerjoin(Attestation, _attestation_matches_signer())
         .where(
             MinutesVersion.meeting_id == meeting_id,
             MinutesVersion.paragraph_id.is_not(None),
@@ -417,18 +437,18 @@ def immediate_facts(session: Session, meeting_id: int) -> dict[int, ImmediateFac
     }
 
 
-def frozen_versions(session: Session) -> Sequence[MinutesVersion]:
+def list_all_versions(session: Session) -> Sequence[MinutesVersion]:
     """Return every frozen version with its meeting, the oldest first."""
-    asked = with_signatures().options(joinedload(MinutesVersion.meeting))
-    return session.scalars(asked.order_by(MinutesVersion.id)).all()
+    statement = select_versions_with_signatures().options(joinedload(MinutesVersion.meeting))
+    return session.scalars(statement.order_by(MinutesVersion.id)).all()
 
 
-def signatures(session: Session) -> Sequence[Attestation]:
+def list_all_attestations(session: Session) -> Sequence[Attestation]:
     """Return every signature, the oldest first; also one that no longer fits its version."""
     return session.scalars(select(Attestation).order_by(Attestation.id)).all()
 
 
-def logged(session: Session, action: str) -> Sequence[AuditEntry]:
+def list_audit_entries(session: Session, action: str) -> Sequence[AuditEntry]:
     """Return all audit entries with this action, the oldest first."""
-    asked = select(AuditEntry).where(AuditEntry.action == action)
-    return session.scalars(asked.order_by(AuditEntry.id)).all()
+    statement = select(AuditEntry).where(AuditEntry.action == action)
+    return session.scalars(statement.order_by(AuditEntry.id)).all()

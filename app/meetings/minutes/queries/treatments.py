@@ -54,7 +54,9 @@ def list_open_treatments(session: Session, case_id: int) -> list[Treatment]:
         if ruling or row.Paragraph.kind is ItemKind.DECISION:
             proposed = MatterRuling.from_json(row.proposed)
             treatments.append(Treatment(row.Meeting, ruling, row.Paragraph, proposed))
-    return sorted(treatments, key=lambda each: (each.meeting.held_on, each.meeting.starts_at))
+    return sorted(
+        treatments, key=lambda treatment: (treatment.meeting.held_on, treatment.meeting.starts_at)
+    )
 
 
 def has_locked_ruling(session: Session, case_ids: Collection[int | None]) -> bool:

@@ -17,16 +17,16 @@ from app.documents.files.models import FileVersion
 from app.kernel.database import counters, db
 from app.kernel.database.audit_log import StateChange
 from app.meetings.agenda.domain import MeetingEvent
-from app.meetings.agenda.domain.agenda import item_labels
+from app.meetings.agenda.domain.agenda import compute_item_labels
 from app.meetings.agenda.models import AgendaItem, Annex, Meeting, ProposalClause
 from app.meetings.minutes import models
 from app.meetings.minutes.domain import facts
 from app.meetings.minutes.domain.drafts import Draft
 from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.presence import Attendee, Change
-from app.meetings.minutes.domain.terms import OptionKind, counter_name, label, series_of
-from app.meetings.minutes.queries.frozen import immediate_facts
-from app.meetings.minutes.queries.writing import adjournments, changes_of
+from app.meetings.minutes.domain.terms import OptionKind, counter_name, format_label, series_of
+from app.meetings.minutes.queries.frozen import map_immediate_facts
+from app.meetings.minutes.queries.writing import list_adjournments, list_attendance_changes
 
 _TABLES: dict[str, type[Any]] = {
     "motions": models.Motion,
@@ -37,7 +37,7 @@ _TABLES: dict[str, type[Any]] = {
     "statements": models.Statement,
 }
 
-_WITH: dict[str, list[Any]] = {
+_EAGER_LOADS: dict[str, list[Any]] = {
     "motions": [models.Motion.movers],
     "ballots": [models.Ballot.votes, models.Ballot.candidates],
 }
@@ -45,24 +45,28 @@ _WITH: dict[str, list[Any]] = {
 
 @db.prepared
 def _select_kinds(*, meeting_id: int) -> db.Statement:
-    own = select(models.Paragraph.id).where(models.Paragraph.meeting_id == meeting_id)
-    each = [
-        select(literal(kind)).where(table.paragraph_id.in_(own)) for kind, table in _TABLES.items()
+    paragraph_ids = select(models.Paragraph.id).where(models.Paragraph.meeting_id == meeting_id)
+    selects = [
+        select(literal(kind)).where(table.paragraph_id.in_(paragraph_ids))
+        for kind, table in _TABLES.items()
     ]
-    return union(*each)
+    return union(*selects)
 
 
-def deliberations(session: Session, meeting_id: int) -> dict[int, facts.Deliberation]:
+def load_deliberations(session: Session, meeting_id: int) -> dict[int, facts.Deliberation]:
     """Return each §'s motions, ballots and other acts by § id; §§ without any are left out.
 
     One statement for an ordinary meeting; one to three more for each kind of act that occurs.
     """
     kinds = db.execute(session, _select_kinds(meeting_id=meeting_id)).scalars().all()
-    found: dict[int, dict[str, tuple[Any, ...]]] = {}
+    acts_by_paragraph: dict[int, dict[str, tuple[Any, ...]]] = {}
     for kind in kinds:
-        for paragraph_id, things in _of_kind(session, meeting_id, kind).items():
-            found.setdefault(paragraph_id, {})[kind] = tuple(things)
-    return {paragraph_id: facts.Deliberation(**parts) for paragraph_id, parts in found.items()}
+        for paragraph_id, acts in _load_acts_of_kind(session, meeting_id, kind).items():
+            acts_by_paragraph.setdefault(paragraph_id, {})[kind] = tuple(acts)
+    return {
+        paragraph_id: facts.Deliberation(**parts)
+        for paragraph_id, parts in acts_by_paragraph.items()
+    }
 
 
 @db.prepared
@@ -78,27 +82,29 @@ def _select_of_kind(kind: str, *, meeting_id: int) -> db.Statement:
         .join(models.Paragraph, models.Paragraph.id == table.paragraph_id)
         .where(models.Paragraph.meeting_id == meeting_id)
         .order_by(*order)
-        .options(*map(selectinload, _WITH.get(kind, ())))
+        .options(*map(selectinload, _EAGER_LOADS.get(kind, ())))
     )
 
 
-def _of_kind(session: Session, meeting_id: int, kind: str) -> dict[int, list[Any]]:
+def _load_acts_of_kind(session: Session, meeting_id: int, kind: str) -> dict[int, list[Any]]:
     rows = db.execute(session, _select_of_kind(kind, meeting_id=meeting_id)).scalars()
-    return _grouped((row.paragraph_id, _FACTS[kind](row)) for row in rows)
+    return _group_pairs((row.paragraph_id, _CONVERTERS[kind](row)) for row in rows)
 
 
-def _ballot(row: models.Ballot) -> facts.BallotFacts:
+def _to_ballot_facts(row: models.Ballot) -> facts.BallotFacts:
     votes = tuple((vote.attendance_id, vote.choice) for vote in row.votes)
-    candidates = tuple(facts.CandidateFacts(one.name, one.votes) for one in row.candidates)
-    yes, no = _option(row.yes_kind, row.yes_motion_id), _option(row.no_kind, row.no_motion_id)
+    candidates = tuple(
+        facts.CandidateFacts(candidate.name, candidate.votes) for candidate in row.candidates
+    )
+    yes, no = _to_option(row.yes_kind, row.yes_motion_id), _to_option(row.no_kind, row.no_motion_id)
     return db.from_row(facts.BallotFacts, row, votes=votes, candidates=candidates, yes=yes, no=no)
 
 
-def _option(kind: OptionKind | None, motion_id: int | None) -> facts.Option | None:
+def _to_option(kind: OptionKind | None, motion_id: int | None) -> facts.Option | None:
     return facts.Option(kind, motion_id) if kind else None
 
 
-def _motion(row: models.Motion) -> facts.MotionFacts:
+def _to_motion_facts(row: models.Motion) -> facts.MotionFacts:
     return db.from_row(
         facts.MotionFacts,
         row,
@@ -109,41 +115,41 @@ def _motion(row: models.Motion) -> facts.MotionFacts:
     )
 
 
-def _proposition(row: models.Proposition) -> facts.PropositionFacts:
-    winner = _option(row.winner_kind, row.winner_motion_id)
-    loser = _option(row.loser_kind, row.loser_motion_id)
+def _to_proposition_facts(row: models.Proposition) -> facts.PropositionFacts:
+    winner = _to_option(row.winner_kind, row.winner_motion_id)
+    loser = _to_option(row.loser_kind, row.loser_motion_id)
     return db.from_row(facts.PropositionFacts, row, winner=winner, loser=loser)
 
 
-_FACTS: dict[str, Callable[[Any], Any]] = {
-    "motions": _motion,
-    "propositions": _proposition,
-    "ballots": _ballot,
+_CONVERTERS: dict[str, Callable[[Any], Any]] = {
+    "motions": _to_motion_facts,
+    "propositions": _to_proposition_facts,
+    "ballots": _to_ballot_facts,
     "not_taking_part": lambda row: row.attendance_id,
     "dissents": lambda row: db.from_row(facts.DissentFacts, row, attendee_id=row.attendance_id),
     "statements": lambda row: db.from_row(facts.StatementFacts, row, attendee_id=row.attendance_id),
 }
 
 
-def happened_at(session: Session, paragraph_id: int) -> bool:
+def has_any_act(session: Session, paragraph_id: int) -> bool:
     """Return whether a § has any motion, proposition, ballot, opt-out, dissent or statement."""
-    each = [
+    selects = [
         select(table.paragraph_id).where(table.paragraph_id == paragraph_id)
         for table in _TABLES.values()
     ]
-    return session.scalar(select(union_all(*each).exists())) is True
+    return session.scalar(select(union_all(*selects).exists())) is True
 
 
 def has_deliberation(session: Session, paragraph_id: int) -> bool:
     """Return whether a § has any motion, proposition or ballot."""
     tables = (models.Motion, models.Proposition, models.Ballot)
-    each = [select(table.id).where(table.paragraph_id == paragraph_id) for table in tables]
-    return session.scalar(select(union_all(*each).exists())) is True
+    selects = [select(table.id).where(table.paragraph_id == paragraph_id) for table in tables]
+    return session.scalar(select(union_all(*selects).exists())) is True
 
 
-def named_in_deliberations(session: Session, attendance_id: int) -> bool:
+def is_named_in_deliberations(session: Session, attendance_id: int) -> bool:
     """Return whether an attendee has moved, voted, opted out, dissented or made a statement."""
-    each = [
+    selects = [
         select(column.label("who")).where(column == attendance_id)
         for column in (
             models.motion_mover.c.attendance_id,
@@ -153,23 +159,25 @@ def named_in_deliberations(session: Session, attendance_id: int) -> bool:
             models.Statement.attendance_id,
         )
     ]
-    return session.scalar(select(union_all(*each).exists())) is True
+    return session.scalar(select(union_all(*selects).exists())) is True
 
 
-def minutes_of(session: Session, meeting_id: int) -> models.Minutes | None:
+def find_minutes(session: Session, meeting_id: int) -> models.Minutes | None:
     """Return the minutes row of a meeting, or None before the meeting has been opened."""
     return session.scalar(select(models.Minutes).where(models.Minutes.meeting_id == meeting_id))
 
 
 @db.prepared
 def _select_minutes(*, meeting_id: int) -> db.Statement:
-    whole = joinedload(models.Minutes.meeting).options(
+    load_meeting = joinedload(models.Minutes.meeting).options(
         joinedload(Meeting.body), joinedload(Meeting.case)
     )
-    return select(models.Minutes).where(models.Minutes.meeting_id == meeting_id).options(whole)
+    return (
+        select(models.Minutes).where(models.Minutes.meeting_id == meeting_id).options(load_meeting)
+    )
 
 
-def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
+def load_minutes(session: Session, meeting_id: int) -> facts.MinutesFacts:
     """Load a meeting's complete minutes as facts; raises NotFound before it is opened.
 
     Ten statements, whatever the number of people and §§; one more while §§ lack numbers, one if
@@ -178,26 +186,26 @@ def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
     """
     minutes = db.or_404(db.execute(session, _select_minutes(meeting_id=meeting_id)).scalar())
     charter = _load_charter(session, minutes.meeting)
-    paragraphs = _paragraphs(session, minutes.meeting, charter)
+    paragraphs = _load_paragraphs(session, minutes.meeting, charter)
     places = {paragraph.id: paragraph.place for paragraph in paragraphs}
     breaks = tuple(
         db.from_row(facts.Break, row, place=places[row.paragraph_id])
-        for row in adjournments(session, meeting_id)
+        for row in list_adjournments(session, meeting_id)
     )
-    attendees = _attendees(session, meeting_id, places)
+    attendees = _load_attendees(session, meeting_id, places)
     return _build_minutes(minutes, charter, paragraphs, attendees, breaks)
 
 
 @db.prepared
-def _select_beside_paragraph(*, paragraph_id: int) -> db.Statement:
+def _select_paragraph_surroundings(*, paragraph_id: int) -> db.Statement:
     """Select a §'s minutes and proposal: a row per proposed att-sats, and one if none."""
     paragraph, version = models.Paragraph, models.MinutesVersion
     is_frozen = exists().where(version.paragraph_id == paragraph.id, version.voided_at.is_(None))
-    happened = (exists().where(table.paragraph_id == paragraph.id) for table in _TABLES.values())
+    has_acts = (exists().where(table.paragraph_id == paragraph.id) for table in _TABLES.values())
     return (
         select(
             models.Minutes,
-            or_(is_frozen, *happened).label("needs_whole"),
+            or_(is_frozen, *has_acts).label("needs_whole"),
             AgendaItem.ruling.label("proposed_ruling"),
             ProposalClause.text.label("proposed_clause"),
         )
@@ -210,13 +218,13 @@ def _select_beside_paragraph(*, paragraph_id: int) -> db.Statement:
     )
 
 
-def read_alone(session: Session, row: models.Paragraph) -> facts.MinutesFacts | None:
+def load_single_paragraph(session: Session, row: models.Paragraph) -> facts.MinutesFacts | None:
     """Load minutes facts with only this §, enough to compute its decision, or None.
 
     The § has place 1 and no number or annexes, and there is no roster. So this is None for a §
     with a motion, a vote or the like, which depend on who was there, and for one that is frozen.
     """
-    rows = db.execute(session, _select_beside_paragraph(paragraph_id=row.id)).all()
+    rows = db.execute(session, _select_paragraph_surroundings(paragraph_id=row.id)).all()
     if not rows or rows[0].needs_whole:
         return None
     paragraph = db.from_row(
@@ -225,7 +233,11 @@ def read_alone(session: Session, row: models.Paragraph) -> facts.MinutesFacts | 
         place=1,
         number=0,
         clauses=row.texts,
-        proposal=tuple(each.proposed_clause for each in rows if each.proposed_clause is not None),
+        proposal=tuple(
+            joined_row.proposed_clause
+            for joined_row in rows
+            if joined_row.proposed_clause is not None
+        ),
         proposed_ruling=MatterRuling.from_json(rows[0].proposed_ruling),
         **_convert_written(row),
     )
@@ -291,28 +303,32 @@ def _select_attendees(*, meeting_id: int) -> db.Statement:
     )
 
 
-def _attendees(session: Session, meeting_id: int, places: dict[int, int]) -> tuple[Attendee, ...]:
-    changes = _changes(session, meeting_id, places)
+def _load_attendees(
+    session: Session, meeting_id: int, places: dict[int, int]
+) -> tuple[Attendee, ...]:
+    changes = _load_changes(session, meeting_id, places)
     rows = db.execute(session, _select_attendees(meeting_id=meeting_id))
     return tuple(
         db.from_row(
             Attendee,
-            about.Attendance,
-            name=about.person_name,
-            member_organisation=about.member_organisation or "",
-            changes=tuple(changes.get(about.Attendance.id, ())),
+            row.Attendance,
+            name=row.person_name,
+            member_organisation=row.member_organisation or "",
+            changes=tuple(changes.get(row.Attendance.id, ())),
         )
-        for about in rows
+        for row in rows
     )
 
 
-def _changes(session: Session, meeting_id: int, places: dict[int, int]) -> dict[int, list[Change]]:
-    found: dict[int, list[Change]] = {}
-    for row in changes_of(session, meeting_id):
+def _load_changes(
+    session: Session, meeting_id: int, places: dict[int, int]
+) -> dict[int, list[Change]]:
+    changes_by_attendee: dict[int, list[Change]] = {}
+    for row in list_attendance_changes(session, meeting_id):
         first, last = places[row.from_paragraph_id], places.get(row.to_paragraph_id or 0)
         change = db.from_row(Change, row, first=first, last=last)
-        found.setdefault(row.attendance_id, []).append(change)
-    return found
+        changes_by_attendee.setdefault(row.attendance_id, []).append(change)
+    return changes_by_attendee
 
 
 @db.prepared
@@ -342,19 +358,21 @@ def _select_paragraphs(*, meeting_id: int) -> db.Statement:
     )
 
 
-def _paragraphs(
+def _load_paragraphs(
     session: Session, meeting: Meeting, charter: Charter
 ) -> tuple[facts.ParagraphFacts, ...]:
     series = series_of(meeting.body_id, meeting.held_on.year)
     rows = db.execute(session, _select_paragraphs(meeting_id=meeting.id)).all()
     paragraphs = [row.Paragraph for row in rows]
-    decisions = _texts(session, meeting.id)
-    proposals = _proposals(session, meeting.id)
-    annexes = _annexes(session, meeting.id)
-    happened = deliberations(session, meeting.id)
-    frozen = immediate_facts(session, meeting.id) if any(row.at_once for row in paragraphs) else {}
-    numbers = _numbers(session, series, [row.number for row in paragraphs])
-    on_agenda = _agenda_numbers(session, meeting.id, [row.agenda_position for row in rows])
+    decisions = _load_decision_texts(session, meeting.id)
+    proposals = _load_proposal_texts(session, meeting.id)
+    annexes = _load_annexes(session, meeting.id)
+    deliberations_by_id = load_deliberations(session, meeting.id)
+    immediate_by_id = (
+        map_immediate_facts(session, meeting.id) if any(row.at_once for row in paragraphs) else {}
+    )
+    numbers = _fill_preliminary_numbers(session, series, [row.number for row in paragraphs])
+    agenda_labels = _map_agenda_labels(session, meeting.id, [row.agenda_position for row in rows])
     pattern = charter.get_paragraph_pattern(meeting.body_id, meeting.held_on.year)
     return tuple(
         db.from_row(
@@ -363,22 +381,22 @@ def _paragraphs(
             place=place,
             number=number,
             numbered=row.number is not None,
-            label=label(pattern, number, meeting.held_on.year),
-            agenda_position=about.agenda_position,
-            agenda_number=on_agenda.get(row.agenda_item_id, ""),
-            added=not about.recorded_afterwards
-            and (row.agenda_item_id is None or bool(about.added_late)),
-            case_number=about.case_number or "",
+            label=format_label(pattern, number, meeting.held_on.year),
+            agenda_position=joined.agenda_position,
+            agenda_number=agenda_labels.get(row.agenda_item_id, ""),
+            added=not joined.recorded_afterwards
+            and (row.agenda_item_id is None or bool(joined.added_late)),
+            case_number=joined.case_number or "",
             clauses=tuple(decisions.get(row.id, ())),
             proposal=tuple(proposals.get(row.agenda_item_id, ())),
-            presenter=about.presenter or "",
+            presenter=joined.presenter or "",
             annexes=tuple(annexes.get(row.agenda_item_id, ())),
-            immediate_version=frozen.get(row.id),
-            proposed_ruling=MatterRuling.from_json(about.proposed_ruling),
-            deliberation=happened.get(row.id, facts.Deliberation()),
+            immediate_version=immediate_by_id.get(row.id),
+            proposed_ruling=MatterRuling.from_json(joined.proposed_ruling),
+            deliberation=deliberations_by_id.get(row.id, facts.Deliberation()),
             **_convert_written(row),
         )
-        for place, (row, about, number) in enumerate(
+        for place, (row, joined, number) in enumerate(
             zip(paragraphs, rows, numbers, strict=True), start=1
         )
     )
@@ -395,7 +413,7 @@ def _convert_written(row: models.Paragraph) -> dict[str, Any]:
     }
 
 
-_WRITTEN = (
+_EDITABLE_FIELDS = (
     *("heading", "kind", "background", "notes", "dispatch_to", "from_proposal"),
     *("outcome", "outcome_reason", "tabled_until"),
 )
@@ -406,27 +424,29 @@ def with_saved_paragraph(minutes: facts.MinutesFacts, row: models.Paragraph) -> 
     saved = replace(
         minutes.by_id(row.id),
         clauses=row.texts,
-        **{name: getattr(row, name) for name in _WRITTEN},
+        **{name: getattr(row, name) for name in _EDITABLE_FIELDS},
         **_convert_written(row),
     )
     paragraphs = (saved if other.id == row.id else other for other in minutes.paragraphs)
     return replace(minutes, paragraphs=tuple(paragraphs))
 
 
-def _numbers(session: Session, series: str, given: Iterable[int | None]) -> list[int]:
+def _fill_preliminary_numbers(
+    session: Session, series: str, stored_numbers: Iterable[int | None]
+) -> list[int]:
     """Return the § numbers, filling missing ones with preliminary numbers from the series."""
-    numbers = list(given)
-    missing = any(number is None for number in numbers)
-    following = counters.get_last(session, counter_name(series)) if missing else 0
-    found = []
+    numbers = list(stored_numbers)
+    has_missing = any(number is None for number in numbers)
+    last_number = counters.get_last(session, counter_name(series)) if has_missing else 0
+    filled = []
     for number in numbers:
         if number is None:
-            following += 1
-        found.append(following if number is None else number)
-    return found
+            last_number += 1
+        filled.append(last_number if number is None else number)
+    return filled
 
 
-def _agenda_numbers(
+def _map_agenda_labels(
     session: Session, meeting_id: int, positions: Iterable[int | None]
 ) -> dict[int | None, str]:
     """Return what each item is called on the agenda, by its id, if the §§ have another order."""
@@ -438,8 +458,8 @@ def _agenda_numbers(
         .where(AgendaItem.meeting_id == meeting_id)
         .order_by(AgendaItem.position, AgendaItem.id)
     ).all()
-    labels = item_labels([row.subordinate for row in items], [row.sent_as for row in items])
-    return {row.id: word for row, word in zip(items, labels, strict=True)}
+    labels = compute_item_labels([row.subordinate for row in items], [row.sent_as for row in items])
+    return {row.id: item_label for row, item_label in zip(items, labels, strict=True)}
 
 
 @db.prepared
@@ -452,8 +472,8 @@ def _select_clauses(*, meeting_id: int) -> db.Statement:
     )
 
 
-def _texts(session: Session, meeting_id: int) -> dict[int | None, list[str]]:
-    return _grouped(db.execute(session, _select_clauses(meeting_id=meeting_id)))
+def _load_decision_texts(session: Session, meeting_id: int) -> dict[int | None, list[str]]:
+    return _group_pairs(db.execute(session, _select_clauses(meeting_id=meeting_id)))
 
 
 @db.prepared
@@ -466,8 +486,8 @@ def _select_proposals(*, meeting_id: int) -> db.Statement:
     )
 
 
-def _proposals(session: Session, meeting_id: int) -> dict[int | None, list[str]]:
-    return _grouped(db.execute(session, _select_proposals(meeting_id=meeting_id)))
+def _load_proposal_texts(session: Session, meeting_id: int) -> dict[int | None, list[str]]:
+    return _group_pairs(db.execute(session, _select_proposals(meeting_id=meeting_id)))
 
 
 @db.prepared
@@ -480,16 +500,16 @@ def _select_annexes(*, meeting_id: int) -> db.Statement:
     )
 
 
-def _annexes(session: Session, meeting_id: int) -> dict[int | None, list[facts.AnnexFacts]]:
+def _load_annexes(session: Session, meeting_id: int) -> dict[int | None, list[facts.AnnexFacts]]:
     rows = db.execute(session, _select_annexes(meeting_id=meeting_id))
-    return _grouped(
-        (row.agenda_item_id, db.from_row(facts.AnnexFacts, row, filename=name))
-        for row, name in rows
+    return _group_pairs(
+        (row.agenda_item_id, db.from_row(facts.AnnexFacts, row, filename=filename))
+        for row, filename in rows
     )
 
 
-def _grouped(rows: Iterable[Any]) -> dict[Any, list[Any]]:
-    found: dict[Any, list[Any]] = {}
-    for key, value in rows:
-        found.setdefault(key, []).append(value)
-    return found
+def _group_pairs(pairs: Iterable[Any]) -> dict[Any, list[Any]]:
+    groups: dict[Any, list[Any]] = {}
+    for key, value in pairs:
+        groups.setdefault(key, []).append(value)
+    return groups

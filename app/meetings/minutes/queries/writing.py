@@ -19,10 +19,10 @@ from app.meetings.minutes import models
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts
 from app.meetings.minutes.domain.freezing import Unfinished, UnlistedNumber
 from app.meetings.minutes.domain.terms import series_of
-from app.meetings.minutes.queries.frozen import listed_states, over_on
+from app.meetings.minutes.queries.frozen import listed_states, meeting_end_date
 
 
-def agenda(session: Session, meeting_id: int) -> Sequence[AgendaItem]:
+def list_agenda_items(session: Session, meeting_id: int) -> Sequence[AgendaItem]:
     """Return the agenda's items in order, with their proposals."""
     return session.scalars(
         select(AgendaItem)
@@ -32,7 +32,7 @@ def agenda(session: Session, meeting_id: int) -> Sequence[AgendaItem]:
     ).all()
 
 
-def unfinished(session: Session, person_id: int | None = None) -> dict[date, date]:
+def map_unfinished_minutes(session: Session, person_id: int | None = None) -> dict[date, date]:
     """Map the day of each meeting whose minutes are being written to the day it ended.
 
     With ``person_id``, only the meetings where that person is the secretary.
@@ -44,19 +44,19 @@ def unfinished(session: Session, person_id: int | None = None) -> dict[date, dat
 @prepared
 def _select_unfinished(only_own: bool, /, *, person_id: int | None) -> Statement:  # noqa: FBT001 -- its shape
     statement = (
-        select(Meeting.day, over_on().label("over_on"))
+        select(Meeting.day, meeting_end_date().label("over_on"))
         .outerjoin(models.Minutes, models.Minutes.meeting_id == Meeting.id)
         .where(Meeting.state.in_(WRITING_STATES))
     )
     if only_own:
-        own = select(models.Attendance.meeting_id).where(
+        own_meeting_ids = select(models.Attendance.meeting_id).where(
             models.Attendance.person_id == person_id, models.Attendance.takes_minutes
         )
-        statement = statement.where(Meeting.id.in_(own))
+        statement = statement.where(Meeting.id.in_(own_meeting_ids))
     return statement.order_by(Meeting.held_on, Meeting.id)
 
 
-def invited_guests(session: Session, meeting_id: int) -> Sequence[Person]:
+def list_invited_guests(session: Session, meeting_id: int) -> Sequence[Person]:
     """Return who outside the body is called to the meeting, by Swedish alphabet."""
     return session.scalars(
         select(Person)
@@ -66,9 +66,9 @@ def invited_guests(session: Session, meeting_id: int) -> Sequence[Person]:
     ).all()
 
 
-def earlier_distance_basis(session: Session, facts: MinutesFacts) -> str:
+def find_earlier_distance_basis(session: Session, facts: MinutesFacts) -> str:
     """Return the basis for remote attendance in the body's latest earlier minutes (rule F16)."""
-    found = session.scalar(
+    basis = session.scalar(
         select(models.Minutes.distance_basis)
         .join(Meeting, Meeting.id == models.Minutes.meeting_id)
         .where(
@@ -79,10 +79,10 @@ def earlier_distance_basis(session: Session, facts: MinutesFacts) -> str:
         .order_by(Meeting.held_on.desc(), Meeting.id.desc())
         .limit(1)
     )
-    return found or ""
+    return basis or ""
 
 
-def paragraphs_of(session: Session, meeting_id: int) -> Sequence[models.Paragraph]:
+def list_paragraphs(session: Session, meeting_id: int) -> Sequence[models.Paragraph]:
     """Return a meeting's Paragraph entities in order."""
     return session.scalars(
         select(models.Paragraph)
@@ -91,12 +91,12 @@ def paragraphs_of(session: Session, meeting_id: int) -> Sequence[models.Paragrap
     ).all()
 
 
-def paragraph(session: Session, paragraph_id: int) -> models.Paragraph:
+def get_paragraph(session: Session, paragraph_id: int) -> models.Paragraph:
     """Return the row of one §; raises NotFound."""
     return db.or_404(session.get(models.Paragraph, paragraph_id))
 
 
-def changes_of(session: Session, meeting_id: int) -> Sequence[models.AttendanceChange]:
+def list_attendance_changes(session: Session, meeting_id: int) -> Sequence[models.AttendanceChange]:
     """Return the rows of every exception in the meeting's attendance."""
     return db.execute(session, _select_changes(meeting_id=meeting_id)).scalars().all()
 
@@ -111,7 +111,7 @@ def _select_changes(*, meeting_id: int) -> db.Statement:
     )
 
 
-def attendances_of(session: Session, meeting_id: int) -> Sequence[models.Attendance]:
+def list_attendances(session: Session, meeting_id: int) -> Sequence[models.Attendance]:
     """Return the rows of the roster in order."""
     return session.scalars(
         select(models.Attendance)
@@ -120,7 +120,7 @@ def attendances_of(session: Session, meeting_id: int) -> Sequence[models.Attenda
     ).all()
 
 
-def adjournments(session: Session, meeting_id: int) -> Sequence[models.Adjournment]:
+def list_adjournments(session: Session, meeting_id: int) -> Sequence[models.Adjournment]:
     """Return the rows of the meeting's adjournments by time."""
     return db.execute(session, _select_adjournments(meeting_id=meeting_id)).scalars().all()
 
@@ -134,9 +134,9 @@ def _select_adjournments(*, meeting_id: int) -> db.Statement:
     )
 
 
-def attended_by_seat(session: Session, seat: Seat) -> bool:
+def was_on_roster_during_seat(session: Session, seat: Seat) -> bool:
     """Return whether the seat's holder is on the roster of a meeting within its term."""
-    found = (
+    statement = (
         select(models.Attendance.id)
         .join(Meeting, Meeting.id == models.Attendance.meeting_id)
         .where(
@@ -146,11 +146,11 @@ def attended_by_seat(session: Session, seat: Seat) -> bool:
         )
     )
     if seat.valid_to is not None:
-        found = found.where(Meeting.held_on <= seat.valid_to)
-    return session.scalar(found.limit(1)) is not None
+        statement = statement.where(Meeting.held_on <= seat.valid_to)
+    return session.scalar(statement.limit(1)) is not None
 
 
-def unsaved(session: Session, meeting_id: int) -> Sequence[models.UnsavedText]:
+def list_unsaved_texts(session: Session, meeting_id: int) -> Sequence[models.UnsavedText]:
     """Return what people have written in the minutes and could not save, by §."""
     return session.scalars(
         select(models.UnsavedText)
@@ -161,12 +161,12 @@ def unsaved(session: Session, meeting_id: int) -> Sequence[models.UnsavedText]:
     ).all()
 
 
-def room_of(session: Session, meeting_id: int) -> models.Room | None:
+def find_room(session: Session, meeting_id: int) -> models.Room | None:
     """Return the row for the § currently being dealt with, or None before the first."""
     return session.get(models.Room, meeting_id)
 
 
-def planned_minutes(session: Session, meeting_id: int) -> dict[int, int]:
+def map_planned_minutes(session: Session, meeting_id: int) -> dict[int, int]:
     """Return how many minutes the agenda gives each §, by the §'s id; those without are left out.
 
     Sub-items that were merged into the § above are not counted.
@@ -176,10 +176,10 @@ def planned_minutes(session: Session, meeting_id: int) -> dict[int, int]:
         .join(models.Paragraph.agenda_item)
         .where(models.Paragraph.meeting_id == meeting_id)
     )
-    return {key: minutes for key, minutes in rows if minutes is not None}
+    return {paragraph_id: minutes for paragraph_id, minutes in rows if minutes is not None}
 
 
-def wall_stamp(session: Session, meeting_id: int) -> tuple[Any, ...]:
+def get_wall_stamp(session: Session, meeting_id: int) -> tuple[Any, ...]:
     """Return a tuple that changes whenever the big screen may need refreshing; one query.
 
     Every action writes an audit entry, except moving to another § and repeated saves in one editing
@@ -214,19 +214,21 @@ class TreatmentRow:
     number: int | None
 
 
-def treatments(session: Session, case_id: int) -> list[TreatmentRow]:
+def list_case_treatments(session: Session, case_id: int) -> list[TreatmentRow]:
     """Return the §§ and agenda items about a case, the latest meeting first; one statement."""
-    found = _on_the_table(case_id)
+    mentions = _select_case_mentions(case_id)
     rows = session.execute(
-        select(Meeting, found.c.heading, found.c.number)
-        .join(found, found.c.meeting_id == Meeting.id)
-        .order_by(Meeting.held_on.desc(), Meeting.id.desc(), found.c.of_item, found.c.position)
+        select(Meeting, mentions.c.heading, mentions.c.number)
+        .join(mentions, mentions.c.meeting_id == Meeting.id)
+        .order_by(
+            Meeting.held_on.desc(), Meeting.id.desc(), mentions.c.of_item, mentions.c.position
+        )
         .options(joinedload(Meeting.body))
     )
     return [TreatmentRow(row.Meeting, row.heading, row.number) for row in rows]
 
 
-def _on_the_table(case_id: int) -> Subquery:
+def _select_case_mentions(case_id: int) -> Subquery:
     paragraphs = select(
         models.Paragraph.meeting_id,
         literal(0).label("of_item"),
@@ -248,24 +250,26 @@ def _on_the_table(case_id: int) -> Subquery:
     return union_all(paragraphs, items).subquery("on_the_table")
 
 
-def numbers_given(session: Session) -> list[tuple[int, int]]:
+def list_numbered_series(session: Session) -> list[tuple[int, int]]:
     """Return the (body id, year) of every series in which a § has got a number (rule NUM)."""
     rows = session.scalars(
         select(models.Paragraph.series).where(models.Paragraph.series.is_not(None)).distinct()
     )
-    found = [str(series).split(":") for series in rows]
-    return sorted((int(body), int(year)) for body, year in found)
+    series_parts = [str(series).split(":") for series in rows]
+    return sorted((int(body), int(year)) for body, year in series_parts)
 
 
-def numbers_in(session: Session, body_id: int, year: int) -> set[int]:
+def list_used_numbers(session: Session, body_id: int, year: int) -> set[int]:
     """Return the numbers that a body's §§ of a year have (rule NUM)."""
-    asked = select(models.Paragraph.number).where(
+    statement = select(models.Paragraph.number).where(
         models.Paragraph.series == series_of(body_id, year)
     )
-    return {number for number in session.scalars(asked) if number}
+    return {number for number in session.scalars(statement) if number}
 
 
-def unfinished_before(session: Session, body_id: int, day: date, at: time) -> list[Unfinished]:
+def list_unfinished_before(
+    session: Session, body_id: int, day: date, starts_at: time
+) -> list[Unfinished]:
     """Return the year's earlier meetings that were never held, or have §§ without number (NUM)."""
     unnumbered = exists().where(
         models.Paragraph.meeting_id == Meeting.id, models.Paragraph.number.is_(None)
@@ -275,7 +279,7 @@ def unfinished_before(session: Session, body_id: int, day: date, at: time) -> li
         .where(
             Meeting.body_id == body_id,
             Meeting.held_on >= date(day.year, 1, 1),
-            or_(Meeting.held_on < day, and_(Meeting.held_on == day, Meeting.starts_at < at)),
+            or_(Meeting.held_on < day, and_(Meeting.held_on == day, Meeting.starts_at < starts_at)),
             Meeting.state != MeetingState.CANCELLED,
             or_(Meeting.state.in_(AGENDA_OPEN), unnumbered),
         )
@@ -284,14 +288,22 @@ def unfinished_before(session: Session, body_id: int, day: date, at: time) -> li
     return [Unfinished(day, held=state not in AGENDA_OPEN) for day, state in rows]
 
 
-def unlisted_numbers(session: Session, *, year: int, attested_only: bool) -> list[UnlistedNumber]:
+def list_unlisted_numbers(
+    session: Session, *, year: int, attested_only: bool
+) -> list[UnlistedNumber]:
     """Return the numbers given in a year to §§ that its list of decisions does not show."""
     first, last = date(year, 1, 1), date(year, 12, 31)
-    listed = listed_states(attested_only=attested_only)
-    return db.fetch_all(session, UnlistedNumber, _unlisted(listed=listed, first=first, last=last))
+    shown_states = listed_states(attested_only=attested_only)
+    return db.fetch_all(
+        session,
+        UnlistedNumber,
+        _select_unlisted_numbers(shown_states=shown_states, first=first, last=last),
+    )
 
 
-def _unlisted(*, listed: Sequence[MeetingState], first: date, last: date) -> Statement:
+def _select_unlisted_numbers(
+    *, shown_states: Sequence[MeetingState], first: date, last: date
+) -> Statement:
     unlocked = exists().where(
         models.MinutesVersion.meeting_id == Meeting.id,
         models.MinutesVersion.paragraph_id.is_(None),
@@ -307,7 +319,7 @@ def _unlisted(*, listed: Sequence[MeetingState], first: date, last: date) -> Sta
         )
         .join(Meeting, Meeting.id == models.Paragraph.meeting_id)
         .where(
-            Meeting.state.not_in(listed),
+            Meeting.state.not_in(shown_states),
             Meeting.held_on.between(first, last),
             models.Paragraph.number.is_not(None),
         )

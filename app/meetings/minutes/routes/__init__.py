@@ -26,58 +26,58 @@ if TYPE_CHECKING:
 
 pages = Blueprint("minutes", __name__, url_prefix="/sammantraden")
 
-PAGE = "/<day:day>/protokoll/skriv"
-ONE = f"{PAGE}/<int(min=1, max=9999):place>"
+EDITOR_PATH = "/<day:day>/protokoll/skriv"
+PARAGRAPH_PATH = f"{EDITOR_PATH}/<int(min=1, max=9999):place>"
 ACTS_ANCHOR = "hande"
 T = TypeVar("T")
 
 
-def meeting_with_minutes(day: date, needed: Permission, *, hold: bool = False) -> Meeting:
+def get_meeting_for_minutes(day: date, permission: Permission, *, lock: bool = False) -> Meeting:
     """Return the day's meeting if the user has this permission on its minutes.
 
     403 for a user outside the body, 404 for one who may not read the draft (rule O5).
     """
-    meeting = agenda_queries.meeting_on(db.session(), day, hold=hold)
+    meeting = agenda_queries.get_meeting_on(db.session(), day, lock=lock)
     if not READ_MINUTES.allows(current_actor(), meeting):
         authorize(READ_MEETINGS, meeting)
         raise NotFound
-    authorize(needed, meeting)
+    authorize(permission, meeting)
     return meeting
 
 
-def opened(day: date) -> tuple[Meeting, MinutesFacts]:
+def load_for_writer(day: date) -> tuple[Meeting, MinutesFacts]:
     """Return the day's meeting and its minutes, if the user may write them."""
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
-    return meeting, queries.minutes_whole(db.session(), meeting.id)
+    meeting = get_meeting_for_minutes(day, WRITE_MINUTES)
+    return meeting, queries.load_minutes(db.session(), meeting.id)
 
 
-def being_written(day: date) -> tuple[Meeting, MinutesFacts]:
+def load_writable_or_redirect(day: date) -> tuple[Meeting, MinutesFacts]:
     """Return the day's meeting and its editable minutes; redirect if they are frozen."""
-    meeting, facts = opened(day)
+    meeting, facts = load_for_writer(day)
     if not facts.writable:
         abort(redirect_to("minutes.read", day=day))
     return meeting, facts
 
 
-def paragraph_at(facts: MinutesFacts, place: int) -> ParagraphFacts:
+def get_paragraph_or_404(facts: MinutesFacts, place: int) -> ParagraphFacts:
     """Return the § at the place given in the URL; raises NotFound."""
     if place not in facts.table.every:
         raise NotFound
     return facts.at(place)
 
 
-def paragraph_sent(facts: MinutesFacts) -> ParagraphFacts | None:
+def find_posted_paragraph(facts: MinutesFacts) -> ParagraphFacts | None:
     """Return the § whose id the form posted; its place may have changed since it was shown."""
     return facts.paragraph(request.form.get("paragraph", 0, type=int))
 
 
-def do(act: Callable[..., T], meeting: Meeting, /, **given: Any) -> T:
+def run_in_transaction(service: Callable[..., T], meeting: Meeting, /, **kwargs: Any) -> T:
     """Call a minutes service as the current user, in a transaction of its own."""
     with db.transaction() as session:
-        return act(session, actor=require_actor(), meeting=meeting, **given)
+        return service(session, actor=require_actor(), meeting=meeting, **kwargs)
 
 
-def inside(meeting: Meeting) -> bool:
+def may_read_meeting_pages(meeting: Meeting) -> bool:
     """Return whether the user may open the meeting's own pages and papers."""
     return READ_AGENDA.allows(current_actor(), meeting)
 
@@ -85,39 +85,39 @@ def inside(meeting: Meeting) -> bool:
 # The query arguments that links from meeting mode and from the chair's page add.
 FROM_ROOM: dict[str, Any] = {"fran": "motet"}
 FROM_LEADING: dict[str, Any] = {"fran": "led"}
-_PAGES = {"motet": "minutes.room", "led": "minutes.lead"}
+_ORIGIN_ENDPOINTS = {"motet": "minutes.room", "led": "minutes.lead"}
 
 
-def origin() -> dict[str, Any]:
+def get_origin_args() -> dict[str, Any]:
     """Return the query argument that records which page the user came from, if any."""
-    came = request.args.get("fran", "")
-    return {"fran": came} if came in _PAGES else {}
+    origin_key = request.args.get("fran", "")
+    return {"fran": origin_key} if origin_key in _ORIGIN_ENDPOINTS else {}
 
 
-def row_address(day: date, place: int | None, anchor: str | None = None) -> str:
+def build_editor_url(day: date, place: int | None, anchor: str | None = None) -> str:
     """Return the URL of the minutes editor with one § open."""
     row = f"rad-{place}" if place else None
     return url_for("minutes.edit", day=day, oppen=place, _anchor=anchor or row)
 
 
-def paragraph_address(day: date, place: int, anchor: str | None = None) -> str:
+def build_return_url(day: date, place: int, anchor: str | None = None) -> str:
     """Return the URL of the room page that the user came from, or else of the open §."""
-    if came := origin():
-        return url_for(_PAGES[came["fran"]], day=day)
-    return row_address(day, place, anchor)
+    if origin_args := get_origin_args():
+        return url_for(_ORIGIN_ENDPOINTS[origin_args["fran"]], day=day)
+    return build_editor_url(day, place, anchor)
 
 
-def back_to_paragraph(
-    sentence: str, day: date, place: int, anchor: str | None = None
+def redirect_to_paragraph(
+    message: str, day: date, place: int, anchor: str | None = None
 ) -> ViewResponse:
     """Flash a success message, and redirect to the § or the room page the user came from."""
-    flash(sentence, "success")
-    return see_other(paragraph_address(day, place, anchor))
+    flash(message, "success")
+    return see_other(build_return_url(day, place, anchor))
 
 
-def see_other(address: str) -> ViewResponse:
-    return cast("Response", redirect(address, HTTPStatus.SEE_OTHER))
+def see_other(url: str) -> ViewResponse:
+    return cast("Response", redirect(url, HTTPStatus.SEE_OTHER))
 
 
-def act_address(day: date, place: int | None, part: str, row_id: int) -> str:
+def build_act_url(day: date, place: int | None, part: str, row_id: int) -> str:
     return url_for(f"minutes.{ActKind(part).name.lower()}", day=day, place=place, row_id=row_id)

@@ -17,23 +17,27 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes import queries, routes
-from app.meetings.minutes.domain.attending import roster_problems, unseated
+from app.meetings.minutes.domain.attending import check_roster, check_unseated_attendees
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.presence import (
     Attendee,
     Presence,
     PresenceTable,
-    offered,
-    returned,
+    list_available_substitutes,
+    list_returned_to_service,
 )
-from app.meetings.minutes.domain.roster import quorum_runs
-from app.meetings.minutes.domain.sentences import at_distance, change_words, vacant_words
+from app.meetings.minutes.domain.roster import list_quorum_runs
+from app.meetings.minutes.domain.sentences import (
+    describe_change,
+    describe_vacant_seats,
+    list_remote_attendees,
+)
 from app.meetings.minutes.domain.terms import CAPACITY_WORDS, ChangeKind, Mode
-from app.meetings.minutes.domain.wall import undecided
+from app.meetings.minutes.domain.wall import list_undecided
 from app.meetings.minutes.forms import attendance as forms
 from app.meetings.minutes.policies import WRITE_MINUTES
 from app.meetings.minutes.queries import writing
-from app.meetings.minutes.routes.outcomes import substitute_words
+from app.meetings.minutes.routes.outcomes import describe_substitute
 from app.meetings.minutes.services import attendance as attendance_services
 from app.meetings.minutes.services import changes
 from app.meetings.minutes.services import session as session_services
@@ -44,29 +48,31 @@ if TYPE_CHECKING:
 _PAGE = "/<day:day>/narvaro"
 _PERSON = f"{_PAGE}/<int:attendance_id>"
 _ROLL_CALL_PAGE = "/<day:day>/narvaro/upprop"
-_ONE = f"{_ROLL_CALL_PAGE}/<int:attendance_id>"
+_CALL_PERSON_PATH = f"{_ROLL_CALL_PAGE}/<int:attendance_id>"
 
 
 @routes.pages.route(_PAGE, methods=GET_POST)
 @requires(WRITE_MINUTES)
 def attendance(day: date) -> ViewResponse:
     """Show the roster and save it; before the opening, show the button that opens the meeting."""
-    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
+    meeting = routes.get_meeting_for_minutes(day, WRITE_MINUTES)
     if meeting.state is MeetingState.SUMMONED:
-        return _opening(meeting, forms.OpenForm(data={"opened_at": meeting.starts_at}))
-    _, facts = routes.being_written(day)
+        return _render_opening_page(meeting, forms.OpenForm(data={"opened_at": meeting.starts_at}))
+    _, facts = routes.load_writable_or_redirect(day)
     form = forms.RosterForm.of(facts)
     if form.run_on_submit(attendance_services.mark_presence, meeting=meeting):
         return flash_and_redirect("Närvaron är sparad.", "minutes.attendance", day=day)
-    return _roster_page(meeting, facts, form)
+    return _render_roster_page(meeting, facts, form)
 
 
-def _opening(meeting: Meeting, form: forms.OpenForm) -> ViewResponse:
-    early = clock.today() < meeting.day
-    return form.render("meetings/minutes/attendance_open.html", meeting=meeting, early=early)
+def _render_opening_page(meeting: Meeting, form: forms.OpenForm) -> ViewResponse:
+    is_early = clock.today() < meeting.day
+    return form.render("meetings/minutes/attendance_open.html", meeting=meeting, early=is_early)
 
 
-def _roster_page(meeting: Meeting, facts: MinutesFacts, form: forms.RosterForm) -> ViewResponse:
+def _render_roster_page(
+    meeting: Meeting, facts: MinutesFacts, form: forms.RosterForm
+) -> ViewResponse:
     table = facts.table
     groups = (
         ("Ledamöter", [p for p in facts.attendees if p.seated]),
@@ -79,56 +85,66 @@ def _roster_page(meeting: Meeting, facts: MinutesFacts, form: forms.RosterForm) 
         "meetings/minutes/attendance.html",
         meeting=meeting,
         facts=facts,
-        groups=[(name, [_row(facts, form, p) for p in people]) for name, people in groups],
-        quorum=quorum_runs(facts),
-        warnings=_warnings(facts, {seat.person_id for seat in seats}),
+        groups=[
+            (name, [_build_roster_row(facts, form, p) for p in people]) for name, people in groups
+        ],
+        quorum=list_quorum_runs(facts),
+        warnings=_list_roster_warnings(facts, {seat.person_id for seat in seats}),
         other_seats=session_services.seats_differ(seats, facts),
-        vacant=vacant_words(table.vacant).capitalize() if table.vacant else "",
-        remote=[(p.name, forms.MODE_WORDS[p.mode].lower()) for p in at_distance(table)],
-        duties=[(word, one.name if one else "") for word, one in duties],
+        vacant=describe_vacant_seats(table.vacant).capitalize() if table.vacant else "",
+        remote=[(p.name, forms.MODE_WORDS[p.mode].lower()) for p in list_remote_attendees(table)],
+        duties=[(duty_name, holder.name if holder else "") for duty_name, holder in duties],
         attesters=join_words(person.name for person in facts.attesters),
     )
 
 
-def _row(facts: MinutesFacts, form: forms.RosterForm, person: Attendee) -> dict[str, Any]:
+def _build_roster_row(
+    facts: MinutesFacts, form: forms.RosterForm, person: Attendee
+) -> dict[str, Any]:
     distance = [] if person.mode is Mode.IN_ROOM else [forms.MODE_WORDS[person.mode].lower()]
     return {
         "person": person,
         "role": person.role,
         "fields": form.row_of(person.id),
-        "changes": [*distance, *(change_words(facts, c) for c in person.changes)],
+        "changes": [*distance, *(describe_change(facts, c) for c in person.changes)],
         "serves": any(facts.table.places_served(person)),
     }
 
 
-def _warnings(facts: MinutesFacts, seated: set[int]) -> list[str]:
+def _list_roster_warnings(facts: MinutesFacts, seated_person_ids: set[int]) -> list[str]:
     """List warnings about the roster, such as a return to service or an empty seat (rule SUB)."""
-    found = [
+    warnings = [
         f"{person.name} har lämnat sammanträdet och tjänstgör igen. Den som har avbrutit sin "
         "tjänstgöring av annat skäl än jäv ska normalt inte börja tjänstgöra på nytt."
-        for person in returned(facts.table)
+        for person in list_returned_to_service(facts.table)
     ]
-    problems = (*unseated(facts, seated), *roster_problems(facts))
-    found += [problem.sentence for problem in problems]
-    return found + [text for person in facts.table.attendees if (text := _offer(facts, person))]
+    problems = (*check_unseated_attendees(facts, seated_person_ids), *check_roster(facts))
+    warnings += [problem.sentence for problem in problems]
+    return warnings + [
+        text for person in facts.table.attendees if (text := _suggest_substitute(facts, person))
+    ]
 
 
-def _offer(facts: MinutesFacts, person: Attendee) -> str:
+def _suggest_substitute(facts: MinutesFacts, person: Attendee) -> str:
     """Return a sentence on who is next in call order for a regular's empty seat (rule SUB)."""
-    empty = [place for place in facts.table.every if _is_empty(facts.table, person, place)]
-    free = offered(facts.table, empty[0], person) if empty else []
-    if not free:
+    empty_places = [
+        place for place in facts.table.every if _is_seat_empty(facts.table, person, place)
+    ]
+    available = (
+        list_available_substitutes(facts.table, empty_places[0], person) if empty_places else []
+    )
+    if not available:
         return ""
-    first, spans = free[0], facts.spans(empty)
+    next_substitute, spans = available[0], facts.spans(empty_places)
     return (
         f"Ingen tjänstgör för {person.name} vid {spans}. "
-        f"Närmast i tur är {first.name} ({first.where})."
+        f"Närmast i tur är {next_substitute.name} ({next_substitute.where})."
     )
 
 
-def _is_empty(table: PresenceTable, person: Attendee, place: int) -> bool:
+def _is_seat_empty(table: PresenceTable, person: Attendee, place: int) -> bool:
     """Return whether neither a regular nor a substitute fills the seat at a §."""
-    if not person.seated or table.of(person, place) is Presence.WHOLE:
+    if not person.seated or table.presence_of(person, place) is Presence.WHOLE:
         return False
     return all(s.replaces is None or s.replaces.id != person.id for s in table.serving(place))
 
@@ -137,9 +153,9 @@ def _is_empty(table: PresenceTable, person: Attendee, place: int) -> bool:
 @requires(WRITE_MINUTES)
 def follow_seats(day: date) -> ViewResponse:
     """Update the roster from the seats that are valid on the meeting's day."""
-    meeting, _ = routes.being_written(day)
+    meeting, _ = routes.load_writable_or_redirect(day)
     form = Form()
-    if form.run_on_submit(session_services.follow_seats, meeting=meeting):
+    if form.run_on_submit(session_services.sync_roster_with_seats, meeting=meeting):
         flash("Närvarolistan är uppdaterad. Pricka av dem som har tillkommit.")
     form.flash_errors()
     return redirect_to("minutes.attendance", day=day)
@@ -149,13 +165,13 @@ def follow_seats(day: date) -> ViewResponse:
 @requires(WRITE_MINUTES)
 def open_meeting(day: date) -> ViewResponse:
     """Open the meeting; a second click finds it open and changes nothing."""
-    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
+    meeting = routes.get_meeting_for_minutes(day, WRITE_MINUTES)
     if meeting.state is not MeetingState.SUMMONED:
         return redirect_to("minutes.edit", day=day)
     form = forms.OpenForm()
     if not form.validate_on_submit():
-        return _opening(meeting, form)
-    routes.do(session_services.open_meeting, meeting, opened_at=form.opened_at.data)
+        return _render_opening_page(meeting, form)
+    routes.run_in_transaction(session_services.open_meeting, meeting, opened_at=form.opened_at.data)
     return flash_and_redirect(
         "Sammanträdet är öppnat. Pricka av vilka som är här.", "minutes.edit", day=day
     )
@@ -165,7 +181,7 @@ def open_meeting(day: date) -> ViewResponse:
 @requires(WRITE_MINUTES)
 def close_meeting(day: date) -> ViewResponse:
     """Ask when the meeting ended, and close it."""
-    meeting, facts = routes.opened(day)
+    meeting, facts = routes.load_for_writer(day)
     if meeting.state is not MeetingState.IN_SESSION:
         return redirect_to("minutes.edit", day=day)
     hours = facts.hours.until(clock.local_now())
@@ -176,7 +192,7 @@ def close_meeting(day: date) -> ViewResponse:
             session_services.close_meeting(
                 session, actor=require_actor(), meeting=meeting, **form.service_kwargs
             )
-            session_services.refuse_ahead(session, meeting=meeting)
+            session_services.refuse_future_closing(session, meeting=meeting)
         if not form.summary_errors:
             return flash_and_redirect(
                 "Sammanträdet är avslutat. Protokollet kan skrivas klart.", "minutes.edit", day=day
@@ -185,7 +201,7 @@ def close_meeting(day: date) -> ViewResponse:
         "meetings/minutes/attendance_close.html",
         meeting=meeting,
         facts=facts,
-        undecided=undecided(facts),
+        undecided=list_undecided(facts),
     )
 
 
@@ -193,11 +209,11 @@ def close_meeting(day: date) -> ViewResponse:
 @requires(WRITE_MINUTES)
 def add_person(day: date) -> ViewResponse:
     """Put somebody from outside the board on the roster."""
-    meeting, facts = routes.opened(day)
+    meeting, facts = routes.load_for_writer(day)
     form = forms.GuestForm.of(facts, accounts_queries.list_people(db.session()))
-    asked = facts.paragraph(request.args.get("paragraf", type=int) or 0)
-    if asked is not None and not form.is_submitted():
-        form.from_paragraph.data = asked.id
+    linked_paragraph = facts.paragraph(request.args.get("paragraf", type=int) or 0)
+    if linked_paragraph is not None and not form.is_submitted():
+        form.from_paragraph.data = linked_paragraph.id
     if form.run_on_submit(attendance_services.add_person, meeting=meeting):
         return flash_and_redirect("Personen är med i närvaron.", "minutes.attendance", day=day)
     return form.render("meetings/minutes/attendance_guest.html", meeting=meeting)
@@ -207,7 +223,7 @@ def add_person(day: date) -> ViewResponse:
 @requires(WRITE_MINUTES)
 def duties(day: date) -> ViewResponse:
     """Show and save the chair, secretary, attesters and the meeting's actual times."""
-    meeting, facts = routes.opened(day)
+    meeting, facts = routes.load_for_writer(day)
     form = forms.DutiesForm.of(facts)
     if form.validate_on_submit():
         with form.catch_domain_errors(), db.transaction() as session:
@@ -217,12 +233,14 @@ def duties(day: date) -> ViewResponse:
             session_services.set_times(
                 session, actor=require_actor(), meeting=meeting, **form.times()
             )
-            session_services.refuse_ahead(session, meeting=meeting)
+            session_services.refuse_future_closing(session, meeting=meeting)
         if not form.summary_errors:
-            back = (
-                "minutes.lead" if routes.origin() == routes.FROM_LEADING else "minutes.attendance"
+            endpoint = (
+                "minutes.lead"
+                if routes.get_origin_args() == routes.FROM_LEADING
+                else "minutes.attendance"
             )
-            return flash_and_redirect("Uppdrag och tider är sparade.", back, day=day)
+            return flash_and_redirect("Uppdrag och tider är sparade.", endpoint, day=day)
     return form.render("meetings/minutes/attendance_duties.html", meeting=meeting, facts=facts)
 
 
@@ -230,66 +248,69 @@ def duties(day: date) -> ViewResponse:
 @requires(WRITE_MINUTES)
 def exceptions(day: date, attendance_id: int) -> ViewResponse:
     """Show one person's exceptions and add one."""
-    meeting, facts = routes.opened(day)
+    meeting, facts = routes.load_for_writer(day)
     person = db.or_404(facts.attendee(attendance_id))
-    form = _exception_form(facts, person)
+    form = _build_exception_form(facts, person)
     if form.run_on_submit(changes.add_change, meeting=meeting, attendance_id=attendance_id):
-        return _to_person(f"Närvaron för {person.name} är ändrad.", day, attendance_id)
-    return _person_page(meeting, facts, person, form, forms.DetailsForm.of(person))
+        return _redirect_to_person(f"Närvaron för {person.name} är ändrad.", day, attendance_id)
+    return _render_person_page(meeting, facts, person, form, forms.DetailsForm.of(person))
 
 
-def _exception_form(facts: MinutesFacts, person: Attendee) -> forms.ExceptionForm:
+def _build_exception_form(facts: MinutesFacts, person: Attendee) -> forms.ExceptionForm:
     table = facts.table
     regulars = [p for p in facts.attendees if p.seated]
-    own = person.member_organisation_id
-    regulars.sort(key=lambda p: (p.member_organisation_id != own, p.position))
+    organisation_id = person.member_organisation_id
+    regulars.sort(key=lambda p: (p.member_organisation_id != organisation_id, p.position))
     form = forms.ExceptionForm.of(facts, person, offered=regulars, vacant=table.vacant > 0)
-    asked = request.args.get("vad", "")
-    if not form.is_submitted() and asked in {str(kind) for kind in forms.KIND_CHOICES}:
-        form.kind.data = ChangeKind(asked)
+    linked_kind = request.args.get("vad", "")
+    if not form.is_submitted() and linked_kind in {str(kind) for kind in forms.KIND_CHOICES}:
+        form.kind.data = ChangeKind(linked_kind)
     return form
 
 
-def _person_page(
+def _render_person_page(
     meeting: Meeting,
     facts: MinutesFacts,
     person: Attendee,
     form: forms.ExceptionForm,
-    about: forms.DetailsForm,
+    details_form: forms.DetailsForm,
 ) -> ViewResponse:
     page = render_template(
         "meetings/minutes/attendance_person.html",
         meeting=meeting,
         person=person,
         form=form,
-        about=about,
+        about=details_form,
         role=person.role,
-        removable=person.capacity in attendance_services.OUTSIDE and not person.takes_minutes,
-        changes=[(change.id, change_words(facts, change)) for change in person.changes],
+        removable=person.capacity in attendance_services.NON_MEMBER_CAPACITIES
+        and not person.takes_minutes,
+        changes=[(change.id, describe_change(facts, change)) for change in person.changes],
     )
-    return page, 422 if form.summary_errors or about.summary_errors else 200
+    return page, 422 if form.summary_errors or details_form.summary_errors else 200
 
 
 @routes.pages.post(f"{_PERSON}/uppgifter")
 @requires(WRITE_MINUTES)
 def details(day: date, attendance_id: int) -> ViewResponse:
     """Save what is printed after a person's name."""
-    meeting, facts = routes.opened(day)
+    meeting, facts = routes.load_for_writer(day)
     person = db.or_404(facts.attendee(attendance_id))
     form = forms.DetailsForm.of(person)
     if form.run_on_submit(
         attendance_services.edit_person, meeting=meeting, attendance_id=attendance_id
     ):
-        return _to_person(f"Uppgifterna om {person.name} är sparade.", day, attendance_id)
-    return _person_page(meeting, facts, person, _exception_form(facts, person), form)
+        return _redirect_to_person(f"Uppgifterna om {person.name} är sparade.", day, attendance_id)
+    return _render_person_page(meeting, facts, person, _build_exception_form(facts, person), form)
 
 
 @routes.pages.post(f"{_PERSON}/ta-bort")
 @requires(WRITE_MINUTES)
 def remove_person(day: date, attendance_id: int) -> ViewResponse:
     """Remove a guest or other non-member from the roster."""
-    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
-    routes.do(attendance_services.remove_person, meeting, attendance_id=attendance_id)
+    meeting = routes.get_meeting_for_minutes(day, WRITE_MINUTES)
+    routes.run_in_transaction(
+        attendance_services.remove_person, meeting, attendance_id=attendance_id
+    )
     return flash_and_redirect("Personen är borttagen ur närvaron.", "minutes.attendance", day=day)
 
 
@@ -297,21 +318,25 @@ def remove_person(day: date, attendance_id: int) -> ViewResponse:
 @requires(WRITE_MINUTES)
 def remove_change(day: date, attendance_id: int, change_id: int) -> ViewResponse:
     """Remove an exception from a person's attendance."""
-    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
-    routes.do(changes.remove_change, meeting, attendance_id=attendance_id, change_id=change_id)
-    return _to_person("Närvaroändringen är borttagen.", day, attendance_id)
+    meeting = routes.get_meeting_for_minutes(day, WRITE_MINUTES)
+    routes.run_in_transaction(
+        changes.remove_change, meeting, attendance_id=attendance_id, change_id=change_id
+    )
+    return _redirect_to_person("Närvaroändringen är borttagen.", day, attendance_id)
 
 
-def _to_person(sentence: str, day: date, attendance_id: int) -> ViewResponse:
-    return flash_and_redirect(sentence, "minutes.exceptions", day=day, attendance_id=attendance_id)
+def _redirect_to_person(message: str, day: date, attendance_id: int) -> ViewResponse:
+    return flash_and_redirect(message, "minutes.exceptions", day=day, attendance_id=attendance_id)
 
 
 @routes.pages.route("/<day:day>/narvaro/distans", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def distance(day: date) -> ViewResponse:
     """Show and save who attends remotely, and the decision that allows it."""
-    meeting, facts = routes.being_written(day)
-    suggestion = "" if facts.distance_basis else writing.earlier_distance_basis(db.session(), facts)
+    meeting, facts = routes.load_writable_or_redirect(day)
+    suggestion = (
+        "" if facts.distance_basis else writing.find_earlier_distance_basis(db.session(), facts)
+    )
     form = forms.DistanceForm.of(facts, suggestion)
     if form.run_on_submit(attendance_services.set_distance, meeting=meeting):
         return flash_and_redirect(
@@ -332,58 +357,63 @@ _ANSWERS = {
 }
 
 
-def _called(facts: MinutesFacts) -> list[Attendee]:
+def _list_roll_call_order(facts: MinutesFacts) -> list[Attendee]:
     """Return the people in roll call order: regulars, then substitutes in call order."""
-    seats = [p for p in facts.attendees if p.seated]
-    return seats + sorted((p for p in facts.attendees if p.substitute), key=lambda p: p.position)
+    regulars = [p for p in facts.attendees if p.seated]
+    return regulars + sorted((p for p in facts.attendees if p.substitute), key=lambda p: p.position)
 
 
 @routes.pages.get(_ROLL_CALL_PAGE)
 @requires(WRITE_MINUTES)
 def roll_call(day: date) -> ViewResponse:
     """Start the roll call by redirecting to the first person."""
-    _, facts = routes.opened(day)
-    people = _called(facts)
+    _, facts = routes.load_for_writer(day)
+    people = _list_roll_call_order(facts)
     if not people:
         return redirect_to("minutes.attendance", day=day)
     return redirect_to("minutes.call", day=day, attendance_id=people[0].id)
 
 
-@routes.pages.route(_ONE, methods=GET_POST)
+@routes.pages.route(_CALL_PERSON_PATH, methods=GET_POST)
 @requires(WRITE_MINUTES)
 def call(day: date, attendance_id: int) -> ViewResponse:
     """Show and save one person's roll call; for an absent regular, ask who serves."""
-    meeting, facts = routes.being_written(day)
-    people = _called(facts)
-    at = db.or_404(next((n for n, one in enumerate(people) if one.id == attendance_id), None))
+    meeting, facts = routes.load_writable_or_redirect(day)
+    people = _list_roll_call_order(facts)
+    index = db.or_404(
+        next((n for n, person in enumerate(people) if person.id == attendance_id), None)
+    )
     if request.method == "POST":
-        return _answered(meeting, facts, people, at)
-    return _page(meeting, facts, people, at)
+        return _save_roll_call_answer(meeting, facts, people, index)
+    return _render_roll_call_page(meeting, facts, people, index)
 
 
-def _answered(
-    meeting: Meeting, facts: MinutesFacts, people: list[Attendee], at: int
+def _save_roll_call_answer(
+    meeting: Meeting, facts: MinutesFacts, people: list[Attendee], index: int
 ) -> ViewResponse:
     """Save a roll call answer, then ask for a substitute or go on to the next person."""
-    person, answer = people[at], request.form.get("do", "")
+    person, answer = people[index], request.form.get("do", "")
     if answer in _ANSWERS:
-        routes.do(
-            attendance_services.answer_call, meeting, attendance_id=person.id, **_ANSWERS[answer]
+        routes.run_in_transaction(
+            attendance_services.record_roll_call,
+            meeting,
+            attendance_id=person.id,
+            **_ANSWERS[answer],
         )
     elif answer.isdecimal():
-        routes.do(
-            attendance_services.call_in,
+        routes.run_in_transaction(
+            attendance_services.assign_substitute,
             meeting,
             absent_id=person.id,
             substitute_id=int(answer) or None,
         )
-    if answer == "away" and person.seated and _substitutes(facts, person):
+    if answer == "away" and person.seated and _list_callable_substitutes(facts, person):
         return redirect_to(
             "minutes.call", day=meeting.day, attendance_id=person.id, _anchor="ersattare"
         )
-    if at + 1 < len(people):
-        return redirect_to("minutes.call", day=meeting.day, attendance_id=people[at + 1].id)
-    table = queries.minutes_whole(db.session(), meeting.id).table
+    if index + 1 < len(people):
+        return redirect_to("minutes.call", day=meeting.day, attendance_id=people[index + 1].id)
+    table = queries.load_minutes(db.session(), meeting.id).table
     return flash_and_redirect(
         f"Uppropet är klart: {table.quorum(1).text}." if table.places else "Uppropet är klart.",
         "minutes.attendance",
@@ -391,60 +421,64 @@ def _answered(
     )
 
 
-def _substitutes(facts: MinutesFacts, absent: Attendee) -> list[Attendee]:
+def _list_callable_substitutes(facts: MinutesFacts, absent: Attendee) -> list[Attendee]:
     """Return who may be called in for an absent regular, next in turn first (rule SUB)."""
     if not facts.paragraphs:
         return []
-    return offered(facts.table, 1, absent, called=True)
+    return list_available_substitutes(facts.table, 1, absent, called=True)
 
 
-def _page(meeting: Meeting, facts: MinutesFacts, people: list[Attendee], at: int) -> ViewResponse:
-    person, table = people[at], facts.table
-    serving = next((p for p in people if p.replaces_id == person.id and p.present), None)
+def _render_roll_call_page(
+    meeting: Meeting, facts: MinutesFacts, people: list[Attendee], index: int
+) -> ViewResponse:
+    person, table = people[index], facts.table
+    substitute = next((p for p in people if p.replaces_id == person.id and p.present), None)
     return render_template(
         "meetings/minutes/roll_call.html",
         meeting=meeting,
         person=person,
         role=CAPACITY_WORDS[person.capacity],
-        number=at + 1,
+        number=index + 1,
         total=len(people),
-        marked=_mark(facts, person),
-        changes=[change_words(facts, change) for change in person.changes],
-        serving=serving,
-        offers=_offers(facts, person) if person.seated and not person.present else [],
-        previous=_address(facts, people, at - 1),
-        following=_address(facts, people, at + 1),
-        vacant=vacant_words(table.vacant).capitalize() if table.vacant else "",
+        marked=_describe_current_presence(facts, person),
+        changes=[describe_change(facts, change) for change in person.changes],
+        serving=substitute,
+        offers=_build_substitute_choices(facts, person)
+        if person.seated and not person.present
+        else [],
+        previous=_build_roll_call_url(facts, people, index - 1),
+        following=_build_roll_call_url(facts, people, index + 1),
+        vacant=describe_vacant_seats(table.vacant).capitalize() if table.vacant else "",
         quorum=table.quorum(1) if table.places else None,
     )
 
 
-def _mark(facts: MinutesFacts, person: Attendee) -> str:
+def _describe_current_presence(facts: MinutesFacts, person: Attendee) -> str:
     """Describe a person's recorded presence: absent, present or remote, and for whom."""
     regular = facts.attendee(person.replaces_id)
     if not person.present:
         return "Frånvarande"
-    where = "Närvarande" if person.mode is Mode.IN_ROOM else "På distans"
-    return f"{where}, tjänstgör för {regular.name}" if regular else where
+    presence_label = "Närvarande" if person.mode is Mode.IN_ROOM else "På distans"
+    return f"{presence_label}, tjänstgör för {regular.name}" if regular else presence_label
 
 
-def _offers(facts: MinutesFacts, absent: Attendee) -> list[dict[str, Any]]:
+def _build_substitute_choices(facts: MinutesFacts, absent: Attendee) -> list[dict[str, Any]]:
     return [
         {
-            "id": one.id,
+            "id": substitute.id,
             "words": ", ".join(
                 [
-                    substitute_words(facts.table, one, 1, first=number == 0),
-                    *(change_words(facts, change) for change in one.changes),
+                    describe_substitute(facts.table, substitute, 1, first=index == 0),
+                    *(describe_change(facts, change) for change in substitute.changes),
                 ]
             ),
-            "first": number == 0,
+            "first": index == 0,
         }
-        for number, one in enumerate(_substitutes(facts, absent))
+        for index, substitute in enumerate(_list_callable_substitutes(facts, absent))
     ]
 
 
-def _address(facts: MinutesFacts, people: list[Attendee], at: int) -> str:
-    if not 0 <= at < len(people):
+def _build_roll_call_url(facts: MinutesFacts, people: list[Attendee], index: int) -> str:
+    if not 0 <= index < len(people):
         return ""
-    return url_for("minutes.call", day=facts.held_on, attendance_id=people[at].id)
+    return url_for("minutes.call", day=facts.held_on, attendance_id=people[index].id)

@@ -12,13 +12,13 @@ from app.kernel.database import db
 from app.kernel.http.authz import require_actor
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain.decision import decide
+from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.shortcuts import is_untouched
 from app.meetings.minutes.forms import ParagraphForm, find_ruling_fields
 from app.meetings.minutes.forms.rulings import RulingFields
-from app.meetings.minutes.routes import act_address
+from app.meetings.minutes.routes import build_act_url
 from app.meetings.minutes.services import outcomes, rulings
 
 if TYPE_CHECKING:
@@ -28,16 +28,16 @@ if TYPE_CHECKING:
 AS_PROPOSED, CONFIRM, RESTORE = "as_proposed", "confirm", "restore"
 
 
-def describe_decision(
+def build_decision_view(
     facts: MinutesFacts, paragraph: ParagraphFacts, fields: RulingFields | None
 ) -> dict[str, Any]:
     """Build the template data for ``_decision.html``."""
-    decision, session = decide(facts, paragraph), db.session()
+    decision, session = compute_decision(facts, paragraph), db.session()
     motion, proposed = decision.ruling_motion, paragraph.proposed_ruling
-    query = rulings.find_query(session, facts, paragraph, decision)
+    query = rulings.find_unconfirmed_query(session, facts, paragraph, decision)
     problems = [
         *decision_problems(facts, paragraph),
-        *rulings.list_problems(session, facts, paragraph),
+        *rulings.list_ruling_problems(session, facts, paragraph),
     ]
     is_settling = decision.ruling and not decision.ruling.verdict.postpones
     return {
@@ -56,7 +56,7 @@ def describe_decision(
             for problem in problems
             if problem.field.startswith(rulings.FIELD_PREFIX)
         ],
-        "motion": act_address(facts.held_on, paragraph.place, motion.part, motion.id)
+        "motion": build_act_url(facts.held_on, paragraph.place, motion.part, motion.id)
         if motion and paragraph.draft.ruling
         else "",
         "query": query,
@@ -93,29 +93,29 @@ def ruling_arguments(form: ParagraphForm, *, by_hand: bool) -> dict[str, Any]:
 def apply_button(session: Session, meeting: Meeting, paragraph: ParagraphFacts) -> bool:
     """Run the pressed button's action after the § is saved; return False if it is refused."""
     action = request.form.get("do")
-    where: dict[str, Any] = {
+    common_kwargs: dict[str, Any] = {
         "actor": require_actor(),
         "meeting": meeting,
         "paragraph_id": paragraph.id,
     }
     try:
         if action == CONFIRM:
-            rulings.confirm_text(session, digest=request.form.get("digest", ""), **where)
+            rulings.confirm_text(session, digest=request.form.get("digest", ""), **common_kwargs)
         elif action == AS_PROPOSED:
-            outcomes.approve(session, as_proposed=True, **where)
+            outcomes.approve_decision(session, as_proposed=True, **common_kwargs)
     except DomainError as error:
         flash(format_error(error), "warning")
         return False
     return True
 
 
-def autosave_parts(before: MinutesFacts, row: Paragraph) -> dict[str, Any]:
+def autosave_parts(facts_before: MinutesFacts, row: Paragraph) -> dict[str, Any]:
     """Render the decision's page fragments after an autosave."""
-    facts = queries.with_saved_paragraph(before, row)
+    facts = queries.with_saved_paragraph(facts_before, row)
     paragraph = facts.by_id(row.id)
-    shown = describe_decision(facts, paragraph, find_ruling_fields(facts, paragraph))
+    view = build_decision_view(facts, paragraph, find_ruling_fields(facts, paragraph))
     parts = {
-        name: str(get_template_attribute("meetings/minutes/_decision.html", f"{name}_part")(shown))
+        name: str(get_template_attribute("meetings/minutes/_decision.html", f"{name}_part")(view))
         for name in ("summary", "decision", "query")
     }
-    return {"parts": parts, "hidden": {"digest": shown["digest"]}}
+    return {"parts": parts, "hidden": {"digest": view["digest"]}}

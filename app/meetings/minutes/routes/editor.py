@@ -26,7 +26,7 @@ from app.kernel.http.web import (
 from app.meetings.agenda.domain import MeetingState, StandingPart
 from app.meetings.minutes import queries, routes
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.sentences import additions, agenda_clause
+from app.meetings.minutes.domain.sentences import agenda_clause, list_added_paragraphs
 from app.meetings.minutes.forms import NewParagraphForm, ParagraphForm
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.policies import WRITE_MINUTES
@@ -44,19 +44,19 @@ _TEMPLATE = "meetings/minutes/editor.html"
 
 def open_for_saving(day: date) -> tuple[Meeting, LockedMinutes]:
     """Load the meeting and its minutes once, locking the § that the form names."""
-    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES, hold=True)
+    meeting = routes.get_meeting_for_minutes(day, WRITE_MINUTES, lock=True)
     paragraph_id = request.form.get("paragraph", 0, type=int)
     is_autosave = wants_json() and not request.form.get("do")  # its response shows no other §
     return meeting, lock_and_read(db.session(), meeting, paragraph_id, alone=is_autosave)
 
 
-def save_typed(
+def save_paragraph_form(
     meeting: Meeting,
     paragraph: ParagraphFacts,
     form: ParagraphForm,
     *,
     confirmed: bool,
-    also: Callable[[Session], object],
+    after_save: Callable[[Session], object],
     locked: LockedMinutes,
 ) -> Paragraph | None:
     """Save a § from its form and return it; None when the form is refused.
@@ -64,7 +64,7 @@ def save_typed(
     Text that could not be saved is stored, and asked about before the minutes are frozen (rule K6).
     The same goes for an edit conflict, where the writer has two texts to merge.
     """
-    typed = form.whole_text
+    typed_text = form.whole_text
     if form.validate_on_submit():
         try:
             with form.catch_domain_errors(), db.transaction() as session:
@@ -78,129 +78,138 @@ def save_typed(
                     **form.service_kwargs,
                     **decisions.ruling_arguments(form, by_hand=not wants_json()),
                 )
-                writing.forget_unsaved(session, actor=require_actor(), paragraph_id=paragraph.id)
+                writing.delete_own_unsaved_text(
+                    session, actor=require_actor(), paragraph_id=paragraph.id
+                )
                 if form.skipped_fields:
-                    writing.keep_unsaved(
-                        session, actor=require_actor(), paragraph_id=paragraph.id, text=typed
+                    writing.store_unsaved_text(
+                        session, actor=require_actor(), paragraph_id=paragraph.id, text=typed_text
                     )
                 if wants_json():
                     paragraph_autosaved(session, paragraph.id)
-                also(session)
+                after_save(session)
         except EditConflict:
-            _keep_unsaved(paragraph, typed)
+            _store_unsaved_text(paragraph, typed_text)
             raise
         if not form.summary_errors:
             return row
-    _keep_unsaved(paragraph, typed)
+    _store_unsaved_text(paragraph, typed_text)
     return None
 
 
-def _keep_unsaved(paragraph: ParagraphFacts, typed: str) -> None:
+def _store_unsaved_text(paragraph: ParagraphFacts, typed_text: str) -> None:
     with db.transaction() as session:
-        writing.keep_unsaved(session, actor=require_actor(), paragraph_id=paragraph.id, text=typed)
+        writing.store_unsaved_text(
+            session, actor=require_actor(), paragraph_id=paragraph.id, text=typed_text
+        )
 
 
-@routes.pages.get(routes.PAGE)
+@routes.pages.get(routes.EDITOR_PATH)
 @requires(WRITE_MINUTES)
 def edit(day: date) -> ViewResponse:
     """Show every §, with the one at the place ``oppen`` open for writing."""
-    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
+    meeting = routes.get_meeting_for_minutes(day, WRITE_MINUTES)
     if meeting.state is MeetingState.SUMMONED:
         return redirect_to("minutes.attendance", day=day)
-    facts = queries.minutes_whole(db.session(), meeting.id)
+    facts = queries.load_minutes(db.session(), meeting.id)
     if not facts.writable:
         return redirect_to("signing.attestation", day=day)
     place = request.args.get("oppen", 0, type=int)
     if place not in facts.table.every:
         return render_sheet(_TEMPLATE, Form(), meeting, facts, None)
     paragraph = facts.at(place)
-    return _page(meeting, facts, paragraph, ParagraphForm.of(facts, paragraph))
+    return _render_editor(meeting, facts, paragraph, ParagraphForm.of(facts, paragraph))
 
 
-@routes.pages.get(routes.ONE)
+@routes.pages.get(routes.PARAGRAPH_PATH)
 @requires(WRITE_MINUTES)
 def edit_paragraph(day: date, place: int) -> ViewResponse:
     """Redirect from the URL that a § had in releases 1 and 2."""
-    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
+    meeting = routes.get_meeting_for_minutes(day, WRITE_MINUTES)
     if meeting.state in WRITING_STATES:
-        routes.paragraph_at(queries.minutes_whole(db.session(), meeting.id), place)
-    return routes.see_other(routes.row_address(day, place))
+        routes.get_paragraph_or_404(queries.load_minutes(db.session(), meeting.id), place)
+    return routes.see_other(routes.build_editor_url(day, place))
 
 
-@routes.pages.post(routes.ONE)
+@routes.pages.post(routes.PARAGRAPH_PATH)
 @requires(WRITE_MINUTES)
 def save(day: date, place: int) -> ViewResponse:
     """Save one §, manually or by autosave; the form identifies the §."""
     del place  # the order may have changed since the page was shown
     meeting, locked = open_for_saving(day)
     facts = locked.facts
-    paragraph = routes.paragraph_sent(facts)
+    paragraph = routes.find_posted_paragraph(facts)
     if paragraph is None:
-        return gone(meeting, ParagraphForm())
+        return render_paragraph_gone(meeting, ParagraphForm())
     form = ParagraphForm.of(facts, paragraph)
-    act = request.form.get("do", "")
-    if form.apply_row_action(act):
-        return _page(meeting, facts, paragraph, form)
-    moves_on = act in {"next", decisions.AS_PROPOSED}
+    action = request.form.get("do", "")
+    if form.apply_row_action(action):
+        return _render_editor(meeting, facts, paragraph, form)
+    moves_on = action in {"next", decisions.AS_PROPOSED}
 
-    def press(session: Session) -> None:
+    def apply_pressed_button(session: Session) -> None:
         nonlocal moves_on
         if not wants_json() and not decisions.apply_button(session, meeting, paragraph):
             moves_on = False
 
-    row = save_typed(
-        meeting, paragraph, form, confirmed=not wants_json(), also=press, locked=locked
+    row = save_paragraph_form(
+        meeting,
+        paragraph,
+        form,
+        confirmed=not wants_json(),
+        after_save=apply_pressed_button,
+        locked=locked,
     )
     if row is not None and wants_json():
         return autosave_ok(form, version=row.version_id, **decisions.autosave_parts(facts, row))
     if row is not None:
-        if act == "save":
+        if action == "save":
             flash(f"{paragraph.label} är sparad.", "success")
-        return routes.see_other(_next_address(facts, paragraph, moves_on=moves_on))
+        return routes.see_other(_build_next_url(facts, paragraph, moves_on=moves_on))
     if wants_json():
         return autosave_failed(form)
-    return _page(meeting, facts, paragraph, form)
+    return _render_editor(meeting, facts, paragraph, form)
 
 
-def _next_address(facts: MinutesFacts, paragraph: ParagraphFacts, *, moves_on: bool) -> str:
+def _build_next_url(facts: MinutesFacts, paragraph: ParagraphFacts, *, moves_on: bool) -> str:
     target = facts.beside(paragraph, 1) if moves_on else paragraph
     if target is None:
-        return routes.row_address(facts.held_on, None, f"rad-{paragraph.place}")
-    return routes.row_address(facts.held_on, target.place)
+        return routes.build_editor_url(facts.held_on, None, f"rad-{paragraph.place}")
+    return routes.build_editor_url(facts.held_on, target.place)
 
 
-def gone(meeting: Meeting, form: ParagraphForm) -> ViewResponse:
+def render_paragraph_gone(meeting: Meeting, form: ParagraphForm) -> ViewResponse:
     """Show what was typed in a § that somebody else has removed meanwhile, with status 409."""
     if wants_json():
         return jsonify(error=409), 409
     return render_template("meetings/minutes/editor_gone.html", meeting=meeting, form=form), 409
 
 
-def _page(
+def _render_editor(
     meeting: Meeting, facts: MinutesFacts, paragraph: ParagraphFacts, form: ParagraphForm
 ) -> ViewResponse:
-    beside = register.load_sidebar(db.session(), paragraph.case_id, require_actor())
+    case_context = register.load_sidebar(db.session(), paragraph.case_id, require_actor())
     return render_sheet(
         _TEMPLATE,
         form,
         meeting,
         facts,
         paragraph,
-        untouched=_untouched(paragraph, form),
-        decision=decisions.describe_decision(facts, paragraph, form.ruling),
+        untouched=_list_untouched_clause_rows(paragraph, form),
+        decision=decisions.build_decision_view(facts, paragraph, form.ruling),
         following=facts.beside(paragraph, 1),
-        happened=deliberating.deliberation_section(facts, paragraph),
-        beside=beside,
-        recusals=outcomes.recusal_panel(facts, paragraph.place, beside.hints),
-        additions=_additions(facts, paragraph),
+        happened=deliberating.build_deliberation_section(facts, paragraph),
+        beside=case_context,
+        recusals=outcomes.build_recusal_panel(facts, paragraph.place, case_context.hints),
+        additions=_suggest_agenda_clause(facts, paragraph),
         movable_up=paragraph.place > 1 and not facts.at(paragraph.place - 1).numbered,
-        course=outcomes.course_panel(facts, paragraph),
+        course=outcomes.build_course_panel(facts, paragraph),
         entries=audit_log.list_entries_for_row(db.session(), Paragraph.__tablename__, paragraph.id),
-        immediate=immediate.immediate_panel(db.session(), meeting, paragraph),
+        immediate=immediate.build_immediate_panel(db.session(), meeting, paragraph),
     )
 
 
-def _untouched(paragraph: ParagraphFacts, form: ParagraphForm) -> set[int]:
+def _list_untouched_clause_rows(paragraph: ParagraphFacts, form: ParagraphForm) -> set[int]:
     """Return the indexes of att-satser still as proposed and never saved by hand."""
     if not paragraph.from_proposal:
         return set()
@@ -208,21 +217,21 @@ def _untouched(paragraph: ParagraphFacts, form: ParagraphForm) -> set[int]:
     return {index for index, text in rows if text and text in paragraph.proposal}
 
 
-def _additions(facts: MinutesFacts, paragraph: ParagraphFacts) -> str:
+def _suggest_agenda_clause(facts: MinutesFacts, paragraph: ParagraphFacts) -> str:
     """Return an att-sats naming the added items, if the § on the agenda lacks one."""
-    added = additions(facts.paragraphs)
+    added = list_added_paragraphs(facts.paragraphs)
     if paragraph.standing is not StandingPart.AGENDA or not added:
         return ""
-    if all(one.heading in " ".join(paragraph.clauses) for one in added):
+    if all(added_paragraph.heading in " ".join(paragraph.clauses) for added_paragraph in added):
         return ""
     return agenda_clause(added, facts.paragraphs)
 
 
-@routes.pages.route(f"{routes.PAGE}/ny", methods=GET_POST)
+@routes.pages.route(f"{routes.EDITOR_PATH}/ny", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def add_paragraph(day: date) -> ViewResponse:
     """Add a § for something that came up at the meeting; its form is the page's last row."""
-    meeting, facts = routes.opened(day)
+    meeting, facts = routes.load_for_writer(day)
     form = NewParagraphForm.of(facts)
     if form.validate_on_submit() and (
         added := form.run_for_result(
@@ -234,51 +243,57 @@ def add_paragraph(day: date) -> ViewResponse:
             after_id=form.after.data,
         )
     ):
-        return routes.back_to_paragraph("Paragrafen är tillagd.", day, added.position)
+        return routes.redirect_to_paragraph("Paragrafen är tillagd.", day, added.position)
     if form.is_submitted():
         return render_sheet(_TEMPLATE, form, meeting, facts, None, refused_new_form=form)
-    return routes.see_other(routes.row_address(day, None, "ny-rubrik"))
+    return routes.see_other(routes.build_editor_url(day, None, "ny-rubrik"))
 
 
-@routes.pages.post(f"{routes.PAGE}/tillagg")
+@routes.pages.post(f"{routes.EDITOR_PATH}/tillagg")
 @requires(WRITE_MINUTES)
 def name_additions(day: date) -> ViewResponse:
     """Write the items added at the meeting into the decision on the agenda."""
-    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
-    row = routes.do(
-        writing.name_additions,
+    meeting = routes.get_meeting_for_minutes(day, WRITE_MINUTES)
+    row = routes.run_in_transaction(
+        writing.write_additions_to_agenda_decision,
         meeting,
     )
-    sentence = "Tilläggen är inskrivna i beslutet om dagordningen."
-    return routes.back_to_paragraph(sentence, day, row.position)
+    message = "Tilläggen är inskrivna i beslutet om dagordningen."
+    return routes.redirect_to_paragraph(message, day, row.position)
 
 
-@routes.pages.post(f"{routes.ONE}/flytta")
+@routes.pages.post(f"{routes.PARAGRAPH_PATH}/flytta")
 @requires(WRITE_MINUTES)
 def move_paragraph(day: date, place: int) -> ViewResponse:
     """Move a § one place up or down."""
-    meeting, facts = routes.opened(day)
-    paragraph = routes.paragraph_sent(facts) or routes.paragraph_at(facts, place)
+    meeting, facts = routes.load_for_writer(day)
+    paragraph = routes.find_posted_paragraph(facts) or routes.get_paragraph_or_404(facts, place)
     step = -1 if request.form.get("do") == "up" else 1
-    routes.do(writing.move_paragraph, meeting, paragraph_id=paragraph.id, step=step)
-    now = queries.minutes_whole(db.session(), meeting.id).paragraph(paragraph.id)
-    return routes.see_other(routes.row_address(day, now.place if now else place))
+    routes.run_in_transaction(writing.move_paragraph, meeting, paragraph_id=paragraph.id, step=step)
+    moved_paragraph = queries.load_minutes(db.session(), meeting.id).paragraph(paragraph.id)
+    return routes.see_other(
+        routes.build_editor_url(day, moved_paragraph.place if moved_paragraph else place)
+    )
 
 
-@routes.pages.route(f"{routes.ONE}/ta-bort", methods=GET_POST)
+@routes.pages.route(f"{routes.PARAGRAPH_PATH}/ta-bort", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def remove_paragraph(day: date, place: int) -> ViewResponse:
     """Confirm, then remove a § that has no number yet."""
-    meeting, facts = routes.opened(day)
-    named = "paragraph" in request.form  # another § may have taken its place meanwhile
-    paragraph = routes.paragraph_sent(facts) if named else routes.paragraph_at(facts, place)
+    meeting, facts = routes.load_for_writer(day)
+    has_paragraph_id = "paragraph" in request.form  # another § may have taken its place meanwhile
+    paragraph = (
+        routes.find_posted_paragraph(facts)
+        if has_paragraph_id
+        else routes.get_paragraph_or_404(facts, place)
+    )
     if paragraph is None:
         return flash_and_redirect("Paragrafen är redan borttagen.", "minutes.edit", day=day)
     if request.method == "POST":
-        routes.do(writing.remove_paragraph, meeting, paragraph_id=paragraph.id)
-        sentence = f"Paragrafen ”{paragraph.heading}” är borttagen."
+        routes.run_in_transaction(writing.remove_paragraph, meeting, paragraph_id=paragraph.id)
+        message = f"Paragrafen ”{paragraph.heading}” är borttagen."
         return flash_and_redirect(
-            sentence, "minutes.edit", day=day, _anchor=f"rad-{max(1, place - 1)}"
+            message, "minutes.edit", day=day, _anchor=f"rad-{max(1, place - 1)}"
         )
     return render_in_paragraph(
         "meetings/minutes/editor_remove.html", Form(), meeting, facts, paragraph

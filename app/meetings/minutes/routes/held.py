@@ -9,7 +9,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 from app.meetings.agenda.domain import AGENDA_OPEN, UNSENT
 from app.meetings.agenda.domain.outside import build_sending
 from app.meetings.agenda.policies import PLAN_MEETINGS
-from app.meetings.agenda.routes import meeting_for
+from app.meetings.agenda.routes import get_authorized_meeting
 from app.meetings.minutes import routes
 from app.meetings.minutes.forms.held import HeldForm
 from app.meetings.minutes.services import held
@@ -19,7 +19,7 @@ from app.meetings.minutes.services import held
 @requires(PLAN_MEETINGS)
 def record_held(day: date) -> ViewResponse:
     """Record that the meeting has been held; a second click changes nothing."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = get_authorized_meeting(day, PLAN_MEETINGS)
     if meeting.state not in AGENDA_OPEN:
         return redirect_to("meetings.workspace", day=day)
     form = HeldForm(data={"opened_at": meeting.starts_at, "closed_at": meeting.ends_at})
@@ -47,7 +47,7 @@ def record_held(day: date) -> ViewResponse:
 @requires(PLAN_MEETINGS)
 def backdate_seats(day: date) -> ViewResponse:
     """Record that the members already had their seats at the meeting."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = get_authorized_meeting(day, PLAN_MEETINGS)
     with db.transaction() as session:
         held.backdate_seats(session, actor=require_actor(), meeting=meeting)
     return flash_and_redirect(

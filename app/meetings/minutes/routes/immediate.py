@@ -23,15 +23,15 @@ from app.kernel.http.web import ViewResponse, download, flash_and_redirect
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import Panel
 from app.meetings.minutes import policies, queries, routes, services
-from app.meetings.minutes.documents import signed_context
+from app.meetings.minutes.documents import build_signed_context
 from app.meetings.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.immediate import signers_at
-from app.meetings.minutes.domain.terms import SIGNER_WORDS, Weight, label
+from app.meetings.minutes.domain.immediate import list_paragraph_signers
+from app.meetings.minutes.domain.terms import SIGNER_WORDS, Severity, format_label
 from app.meetings.minutes.forms import FreezeForm, UnlockParagraphForm
 from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.queries.frozen import WaitingRow
 from app.meetings.minutes.routes import pages
-from app.meetings.minutes.routes.problems import listed
+from app.meetings.minutes.routes.problems import list_problem_links
 from app.meetings.minutes.services import access, freezing
 
 if TYPE_CHECKING:
@@ -60,7 +60,7 @@ class ImmediatePanel:
     @property
     def people(self) -> list[dict[str, str]]:
         """Return who signs, and whether they have."""
-        return signing_people(self.version) if self.version else []
+        return build_signer_rows(self.version) if self.version else []
 
     @property
     def done(self) -> bool:
@@ -68,7 +68,7 @@ class ImmediatePanel:
         return self.version is not None and not self.version.waiting
 
 
-def immediate_panel(
+def build_immediate_panel(
     session: Session, meeting: Meeting, paragraph: ParagraphFacts
 ) -> ImmediatePanel | None:
     """Return the panel of a § that has been declared attested at once, else None."""
@@ -78,52 +78,54 @@ def immediate_panel(
     return ImmediatePanel(
         label=paragraph.label,
         href=url_for("minutes.immediate", day=meeting.day, number=paragraph.number),
-        version=queries.version(session, frozen.version_id) if frozen else None,
+        version=queries.get_version(session, frozen.version_id) if frozen else None,
         may_freeze=require_actor().may(policies.FREEZE_MINUTES, meeting),
     )
 
 
-def signing_people(version: MinutesVersion) -> list[dict[str, str]]:
+def build_signer_rows(version: MinutesVersion) -> list[dict[str, str]]:
     """Build a display row for each signer of a version, with the date if signed."""
     return [
         {
-            "name": one.name,
-            "note": SIGNER_WORDS[one.role],
-            "state": f"Justerat {short_date(given.attested_on)}" if given else "Väntar",
-            "kind": "done" if given else "coming",
+            "name": signer.name,
+            "note": SIGNER_WORDS[signer.role],
+            "state": f"Justerat {short_date(attestation.attested_on)}" if attestation else "Väntar",
+            "kind": "done" if attestation else "coming",
         }
-        for one, given in zip(version.signers, version.signatures, strict=True)
+        for signer, attestation in zip(version.signers, version.signatures, strict=True)
     ]
 
 
-def immediate_tasks(row: WaitingRow, actor: Actor, charter: Charter) -> list[Task]:
+def list_immediate_tasks(row: WaitingRow, actor: Actor, charter: Charter) -> list[Task]:
     """Return the user's task, if any, for a missing signature on a single § (rule IMM)."""
-    name = label(
+    paragraph_label = format_label(
         charter.get_paragraph_pattern(row.body_id, row.held_on.year),
         row.number or 0,
         row.held_on.year,
     )
-    what = f"{name} från den {long_date(row.held_on)}"
+    subject = f"{paragraph_label} från den {long_date(row.held_on)}"
     href = url_for("signing.attestation", day=row.held_on, number=row.number)
     if row.person_id == actor.person_id:
-        return [Task(f"Justera {what} omedelbart", href, mine=True, act="Läs och justera")]
+        return [Task(f"Justera {subject} omedelbart", href, mine=True, act="Läs och justera")]
     if actor.may(policies.FREEZE_MINUTES):
-        return [Task(f"{row.name} har inte justerat {what}", href, rule=_RULE)]
+        return [Task(f"{row.name} har inte justerat {subject}", href, rule=_RULE)]
     return []
 
 
-def immediate_links(session: Session, meeting: Meeting, actor: Actor) -> Panel:
+def build_immediate_links_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
     """Build the meeting page's panel of §§ frozen by themselves, until the minutes are."""
     if meeting.state not in WRITING_STATES:
         return Panel()
-    found = queries.immediate_versions(session, meeting.id)
+    versions = queries.list_immediate_versions(session, meeting.id)
     links = tuple(
-        _link(meeting, version) for version in found if actor.may(policies.READ_IMMEDIATE, version)
+        _build_version_link(meeting, version)
+        for version in versions
+        if actor.may(policies.READ_IMMEDIATE, version)
     )
     return Panel(heading="Omedelbar justering" if links else "", links=links)
 
 
-def _link(meeting: Meeting, version: MinutesVersion) -> PanelLink:
+def _build_version_link(meeting: Meeting, version: MinutesVersion) -> PanelLink:
     frozen = version.data["paragrafer"][0]
     done = not version.waiting
     return PanelLink(
@@ -134,7 +136,7 @@ def _link(meeting: Meeting, version: MinutesVersion) -> PanelLink:
     )
 
 
-def _found(
+def _load_immediate_paragraph(
     day: date, number: int
 ) -> tuple[Meeting, MinutesFacts, ParagraphFacts, MinutesVersion | None]:
     """Return the meeting, minutes, § and current version for an immediately attested §.
@@ -142,120 +144,126 @@ def _found(
     404 when the § is not declared attested at once, or the user may not read it (rule O5).
     """
     session, actor = db.session(), require_actor()
-    meeting = agenda_queries.meeting_on(session, day)
-    facts = queries.minutes_whole(session, meeting.id)
-    one = next((p for p in facts.paragraphs if p.numbered and p.number == number), None)
-    if one is None or not one.at_once:
+    meeting = agenda_queries.get_meeting_on(session, day)
+    facts = queries.load_minutes(session, meeting.id)
+    paragraph = next((p for p in facts.paragraphs if p.numbered and p.number == number), None)
+    if paragraph is None or not paragraph.at_once:
         raise NotFound
-    version = queries.current_version(session, meeting.id, one.id)
-    drafts = facts.writable and actor.may(policies.WRITE_MINUTES, meeting)
-    if not (actor.may(policies.READ_IMMEDIATE, version) if version else drafts):
+    version = queries.find_current_version(session, meeting.id, paragraph.id)
+    may_draft = facts.writable and actor.may(policies.WRITE_MINUTES, meeting)
+    if not (actor.may(policies.READ_IMMEDIATE, version) if version else may_draft):
         raise NotFound
-    return meeting, facts, one, version
+    return meeting, facts, paragraph, version
 
 
 @pages.get(_PAGE)
 @requires(policies.READ_IMMEDIATE)
 def immediate(day: date, number: int) -> ViewResponse:
     """Show an immediately attested § as its own document, with its problems or signers."""
-    return _page(*_found(day, number))
+    return _render_immediate_page(*_load_immediate_paragraph(day, number))
 
 
 @pages.get(f"{_PAGE}.docx")
 @requires(policies.READ_IMMEDIATE)
 def immediate_word(day: date, number: int) -> ViewResponse:
     """Download an immediately attested § as a Word document: signed, or as frozen."""
-    *_, version = _found(day, number)
-    return _file(access.file_to_read(db.session(), db.or_404(version)))
+    *_, version = _load_immediate_paragraph(day, number)
+    return _download_docx(access.get_display_file(db.session(), db.or_404(version)))
 
 
 @pages.post(_PAGE)
 @requires(policies.FREEZE_MINUTES)
 def freeze_immediate(day: date, number: int) -> ViewResponse:
     """Freeze the § by itself; a second click finds it frozen and changes nothing."""
-    meeting, facts, one, version = _found(day, number)
+    meeting, facts, paragraph, version = _load_immediate_paragraph(day, number)
     authorize(policies.FREEZE_MINUTES, meeting)
     form = FreezeForm()
     if form.validate_on_submit() and form.run_service(
         freezing.freeze_immediate,
         actor=require_actor(),
         meeting=meeting,
-        paragraph_id=one.id,
+        paragraph_id=paragraph.id,
         version=form.version.data or "",
     ):
         return flash_and_redirect(
-            f"{one.label} är låst och kan justeras.", "minutes.immediate", day=day, number=number
+            f"{paragraph.label} är låst och kan justeras.",
+            "minutes.immediate",
+            day=day,
+            number=number,
         )
-    return _page(meeting, facts, one, version, wrong=form)
+    return _render_immediate_page(meeting, facts, paragraph, version, refused_form=form)
 
 
 @pages.post(f"{_PAGE}/las-upp")
 @requires(policies.FREEZE_MINUTES)
 def unlock_immediate(day: date, number: int) -> ViewResponse:
     """Unlock a § that was frozen by itself, which voids its signatures (rule UNL)."""
-    meeting, facts, one, version = _found(day, number)
+    meeting, facts, paragraph, version = _load_immediate_paragraph(day, number)
     authorize(policies.FREEZE_MINUTES, meeting)
     form = UnlockParagraphForm(prefix="las-upp-")
-    if form.run_on_submit(services.unlock_immediate, meeting=meeting, paragraph_id=one.id):
-        sentence = f"{one.label} är upplåst. Lås den igen när den är ändrad."
-        return routes.back_to_paragraph(sentence, day, one.place)
-    return _page(meeting, facts, one, version, wrong=form)
+    if form.run_on_submit(services.unlock_immediate, meeting=meeting, paragraph_id=paragraph.id):
+        message = f"{paragraph.label} är upplåst. Lås den igen när den är ändrad."
+        return routes.redirect_to_paragraph(message, day, paragraph.place)
+    return _render_immediate_page(meeting, facts, paragraph, version, refused_form=form)
 
 
-def _page(
+def _render_immediate_page(
     meeting: Meeting,
     facts: MinutesFacts,
-    one: ParagraphFacts,
+    paragraph: ParagraphFacts,
     version: MinutesVersion | None,
-    wrong: Form | None = None,
+    refused_form: Form | None = None,
 ) -> ViewResponse:
     actor = require_actor()
-    office = actor.may(policies.FREEZE_MINUTES, meeting)
-    done = version is not None and not version.waiting
+    is_office = actor.may(policies.FREEZE_MINUTES, meeting)
+    is_signed = version is not None and not version.waiting
     if version is None:
-        text = _draft(meeting, facts, one, wrong)
+        page_context = _build_draft_context(meeting, facts, paragraph, refused_form)
     else:
-        text = {
-            "d": signed_context(version),
-            "people": signing_people(version),
+        page_context = {
+            "d": build_signed_context(version),
+            "people": build_signer_rows(version),
             "errors": [],
             "form": None,
         }
-    shown = render_template(
+    page = render_template(
         "meetings/minutes/immediate.html",
         meeting=meeting,
-        paragraph=one,
+        paragraph=paragraph,
         version=version,
-        done=done,
-        **text,
-        may_freeze=office and version is None and facts.writable,
+        done=is_signed,
+        **page_context,
+        may_freeze=is_office and version is None and facts.writable,
         may_write=facts.writable and actor.may(policies.WRITE_MINUTES, meeting),
-        may_extract=done and actor.may(policies.TAKE_EXTRACTS, meeting),
-        again=UnlockParagraphForm.submitted_or_blank(wrong, "las-upp-")
-        if office and version is not None and not done
+        may_extract=is_signed and actor.may(policies.TAKE_EXTRACTS, meeting),
+        again=UnlockParagraphForm.submitted_or_blank(refused_form, "las-upp-")
+        if is_office and version is not None and not is_signed
         else None,
         signs=version is not None and version.waits_for(actor.person_id),
-        earlier=queries.voided_versions(db.session(), meeting.id, one.id) if office else [],
-        wrong=wrong if wrong and wrong.summary_errors else None,
+        earlier=queries.list_voided_versions(db.session(), meeting.id, paragraph.id)
+        if is_office
+        else [],
+        wrong=refused_form if refused_form and refused_form.summary_errors else None,
     )
-    return shown, 422 if wrong is not None and wrong.summary_errors else 200
+    return page, 422 if refused_form is not None and refused_form.summary_errors else 200
 
 
-def _draft(
-    meeting: Meeting, facts: MinutesFacts, one: ParagraphFacts, wrong: Form | None
+def _build_draft_context(
+    meeting: Meeting, facts: MinutesFacts, paragraph: ParagraphFacts, refused_form: Form | None
 ) -> dict[str, Any]:
     """Build the page context for the § as it would be frozen now, with its problems."""
-    context = freezing.immediate_context(db.session(), facts, one)
-    form = FreezeForm.submitted_or_blank(wrong)
-    form.version.data = freezing.fingerprint_of(context)
-    problems = freezing.missing_immediately(db.session(), facts, one)
+    context = freezing.build_current_immediate_context(db.session(), facts, paragraph)
+    form = FreezeForm.submitted_or_blank(refused_form)
+    form.version.data = freezing.hash_context(context)
+    problems = freezing.list_immediate_problems(db.session(), facts, paragraph)
     return {
         "d": context,
         "people": [
-            {"name": s.name, "note": SIGNER_WORDS[s.role]} for s in signers_at(facts, one.place)
+            {"name": s.name, "note": SIGNER_WORDS[s.role]}
+            for s in list_paragraph_signers(facts, paragraph.place)
         ],
-        "errors": listed(meeting.day, problems, Weight.ERROR),
-        "warnings": listed(meeting.day, problems, Weight.WARNING),
+        "errors": list_problem_links(meeting.day, problems, Severity.ERROR),
+        "warnings": list_problem_links(meeting.day, problems, Severity.WARNING),
         "form": form,
     }
 
@@ -264,12 +272,12 @@ def _draft(
 @requires(policies.READ_VOIDED)
 def voided(day: date, version_id: int) -> ViewResponse:
     """Show a voided version as it was frozen, marked as no longer valid (UNL)."""
-    version = _voided(day, version_id)
+    version = _get_voided_version_or_404(day, version_id)
     template = "meetings/minutes/voided_whole.html"
     if version.paragraph_id is not None:
         template = "meetings/minutes/voided_paragraph.html"
     return render_template(
-        template, meeting=version.meeting, version=version, d=signed_context(version)
+        template, meeting=version.meeting, version=version, d=build_signed_context(version)
     )
 
 
@@ -277,17 +285,19 @@ def voided(day: date, version_id: int) -> ViewResponse:
 @requires(policies.READ_VOIDED)
 def voided_word(day: date, version_id: int) -> ViewResponse:
     """Download the Word document of a voided version."""
-    return _file(_voided(day, version_id).file_version, prefix="galler-inte-")
+    return _download_docx(
+        _get_voided_version_or_404(day, version_id).file_version, prefix="galler-inte-"
+    )
 
 
-def _voided(day: date, version_id: int) -> MinutesVersion:
+def _get_voided_version_or_404(day: date, version_id: int) -> MinutesVersion:
     """Return a voided version of this very meeting; 404 for any other."""
-    version = queries.version(db.session(), version_id)
-    own = version.meeting.day == day and require_actor().may(policies.READ_VOIDED, version)
-    if not own or version.voided_at is None:
+    version = queries.get_version(db.session(), version_id)
+    is_readable = version.meeting.day == day and require_actor().may(policies.READ_VOIDED, version)
+    if not is_readable or version.voided_at is None:
         raise NotFound
     return version
 
 
-def _file(file: FileVersion, prefix: str = "") -> ViewResponse:
+def _download_docx(file: FileVersion, prefix: str = "") -> ViewResponse:
     return download(files.read_content(file), filename=f"{prefix}{file.filename}", media_type=DOCX)

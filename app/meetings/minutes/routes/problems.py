@@ -6,20 +6,20 @@ from typing import Any
 
 from flask import url_for
 
-from app.meetings.minutes.domain.terms import MendedAt, Problem, Weight
-from app.meetings.minutes.routes import ACTS_ANCHOR, act_address, row_address
+from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity
+from app.meetings.minutes.routes import ACTS_ANCHOR, build_act_url, build_editor_url
 
 COURSE = "arendets-gang"  # the section of the matter's course on the page of the §
 IMMEDIATE = "omedelbar"  # the section of an immediate attestation there
 QUORUM = "kvorum"
 
 _PAGES = {
-    MendedAt.ATTENDANCE: ("minutes.attendance", "people"),
-    MendedAt.DISTANCE: ("minutes.distance", "basis"),
-    MendedAt.DUTIES: ("minutes.duties", "attesters"),
-    MendedAt.CLOSING: ("minutes.close_meeting", "closed_at"),
-    MendedAt.NEW_PARAGRAPH: ("minutes.edit", "ny-rubrik"),
-    MendedAt.MEETING: ("meetings.workspace", "innehall"),
+    FixLocation.ATTENDANCE: ("minutes.attendance", "people"),
+    FixLocation.DISTANCE: ("minutes.distance", "basis"),
+    FixLocation.DUTIES: ("minutes.duties", "attesters"),
+    FixLocation.CLOSING: ("minutes.close_meeting", "closed_at"),
+    FixLocation.NEW_PARAGRAPH: ("minutes.edit", "ny-rubrik"),
+    FixLocation.MEETING: ("meetings.workspace", "innehall"),
 }
 ANCHORS = {
     "no_chair": "chair",
@@ -48,24 +48,26 @@ ANCHORS = {
 }
 
 
-def place_of(day: date, problem: Problem) -> str:
+def build_fix_url(day: date, problem: Problem) -> str:
     """Return the URL where a problem is fixed, with the anchor of the field to focus."""
     day = problem.held_on or day
     if problem.act:
-        return act_address(day, problem.position, *problem.act)
+        return build_act_url(day, problem.position, *problem.act)
     anchor = problem.field or ANCHORS.get(problem.code.partition(".")[2])
-    if problem.place is MendedAt.PARAGRAPH:  # most problems there concern a motion or ballot
-        return row_address(day, problem.position, anchor or ACTS_ANCHOR)
-    endpoint, first = _PAGES[problem.place]
-    person = f"person-{problem.attendee_id}" if problem.attendee_id else None
-    return url_for(endpoint, day=day, _anchor=anchor or person or first)
+    if problem.place is FixLocation.PARAGRAPH:  # most problems there concern a motion or ballot
+        return build_editor_url(day, problem.position, anchor or ACTS_ANCHOR)
+    endpoint, default_anchor = _PAGES[problem.place]
+    person_anchor = f"person-{problem.attendee_id}" if problem.attendee_id else None
+    return url_for(endpoint, day=day, _anchor=anchor or person_anchor or default_anchor)
 
 
-def listed(day: date, problems: Iterable[Problem], weight: Weight) -> list[dict[str, Any]]:
+def list_problem_links(
+    day: date, problems: Iterable[Problem], weight: Severity
+) -> list[dict[str, Any]]:
     """Return display rows, each with a link to its fix, for problems of one severity (K6)."""
-    kind = "missing" if weight is Weight.ERROR else "warning"
+    kind = "missing" if weight is Severity.ERROR else "warning"
     return [
-        {"text": problem.sentence, "href": place_of(day, problem), "kind": kind}
+        {"text": problem.sentence, "href": build_fix_url(day, problem), "kind": kind}
         for problem in problems
         if problem.weight is weight
     ]

@@ -30,26 +30,26 @@ from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.minutes import policies, queries, routes, services
-from app.meetings.minutes.documents import Context, dates_of, signed_context
+from app.meetings.minutes.documents import Context, build_signed_context, compute_attestation_dates
 from app.meetings.minutes.domain import outcomes, terms
-from app.meetings.minutes.domain.freezing import UnlistedNumber, gaps, signers
-from app.meetings.minutes.domain.terms import ParagraphNote, Weight, label
+from app.meetings.minutes.domain.freezing import UnlistedNumber, find_number_gaps, list_signers
+from app.meetings.minutes.domain.terms import ParagraphNote, Severity, format_label
 from app.meetings.minutes.forms import CloseAndFreezeForm, ExtractForm, FreezeForm
 from app.meetings.minutes.models import MinutesVersion
 from app.meetings.minutes.queries import frozen, writing
 from app.meetings.minutes.queries.frozen import DecisionRow
 from app.meetings.minutes.queries.treatments import list_confirmations
-from app.meetings.minutes.routes.problems import listed as list_problems
+from app.meetings.minutes.routes.problems import list_problem_links as list_problems
 from app.meetings.minutes.services import access, attestation, freezing
 from app.meetings.minutes.services.closing import close_and_freeze
-from app.meetings.minutes.services.writing import dismiss
+from app.meetings.minutes.services.writing import dismiss_unsaved_text
 from app.meetings.review import queries as review
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
-_IMMEDIATE = "omedelbart_justerad"
-_CLAUSE = 160  # of an att-sats in the list of decisions
+_IMMEDIATE_KEY = "omedelbart_justerad"
+_MAX_CLAUSE_CHARS = 160  # of an att-sats in the list of decisions
 _EXTRACTS = "/<day:day>/utdrag"
 
 
@@ -57,13 +57,13 @@ _EXTRACTS = "/<day:day>/utdrag"
 @requires(policies.READ_MINUTES)
 def read(day: date) -> ViewResponse:
     """Show the minutes as frozen, or the current draft to the people who write them."""
-    meeting = routes.meeting_with_minutes(day, policies.READ_MINUTES)
+    meeting = routes.get_meeting_for_minutes(day, policies.READ_MINUTES)
     session, actor = db.session(), require_actor()
-    version = queries.current_version(session, meeting.id)
+    version = queries.find_current_version(session, meeting.id)
     if version is None:
-        context = access.whole_context(session, queries.minutes_whole(session, meeting.id))
+        context = access.build_current_context(session, queries.load_minutes(session, meeting.id))
     else:
-        context = signed_context(version)
+        context = build_signed_context(version)
     return render_template(
         "meetings/minutes/read.html",
         meeting=meeting,
@@ -73,9 +73,9 @@ def read(day: date) -> ViewResponse:
         may_extract=meeting.state in terms.ATTESTED and actor.may(policies.TAKE_EXTRACTS, meeting),
         attested=meeting.state in terms.ATTESTED,
         signs=version is not None and version.waits_for(actor.person_id),
-        notes=_notes(meeting) if version else {},
-        immediate=_attested_immediately(meeting, context),
-        earlier=queries.voided_versions(session, meeting.id)
+        notes=_map_notes_by_number(meeting) if version else {},
+        immediate=_list_immediate_numbers(meeting, context),
+        earlier=queries.list_voided_versions(session, meeting.id)
         if actor.may(policies.FREEZE_MINUTES, meeting)
         else [],
     )
@@ -87,42 +87,52 @@ def confirmations_to_sign(version: MinutesVersion | None) -> dict[int, str]:
     return list_confirmations(db.session(), version.meeting_id) if version and is_waiting else {}
 
 
-def _notes(meeting: Meeting) -> dict[int, tuple[ParagraphNote, ...]]:
+def _map_notes_by_number(meeting: Meeting) -> dict[int, tuple[ParagraphNote, ...]]:
     """Return the corrections made after attestation, by § number (UNL)."""
     session = db.session()
-    numbers = {row.id: row.number or 0 for row in queries.paragraphs_of(session, meeting.id)}
+    numbers = {row.id: row.number or 0 for row in queries.list_paragraphs(session, meeting.id)}
     return {
         numbers[paragraph_id]: notes
-        for paragraph_id, notes in access.notes_of(session, list(numbers)).items()
+        for paragraph_id, notes in access.map_notes_by_paragraph(session, list(numbers)).items()
     }
 
 
-def _attested_immediately(meeting: Meeting, context: Context) -> list[int]:
+def _list_immediate_numbers(meeting: Meeting, context: Context) -> list[int]:
     """Return the numbers of the §§ whose separate attested document exists here (rule IMM)."""
     rows = cast("list[dict[str, Any]]", context["paragrafer"])
-    said = {row["tal"] for row in rows if outcomes.OWN_DOCUMENT in row[_IMMEDIATE]}
-    kept = queries.immediate_versions(db.session(), meeting.id) if said else ()
-    return [number for one in kept if (number := one.paragraph_number) and number in said]
+    referenced_numbers = {
+        row["tal"] for row in rows if outcomes.OWN_DOCUMENT in row[_IMMEDIATE_KEY]
+    }
+    versions = (
+        queries.list_immediate_versions(db.session(), meeting.id) if referenced_numbers else ()
+    )
+    return [
+        number
+        for version in versions
+        if (number := version.paragraph_number) and number in referenced_numbers
+    ]
 
 
 @routes.pages.get("/<day:day>/protokoll.docx")
 @requires(policies.READ_MINUTES)
 def word(day: date) -> ViewResponse:
     """Download the minutes as Word: signed, as frozen, or the current draft."""
-    meeting = routes.meeting_with_minutes(day, policies.READ_MINUTES)
+    meeting = routes.get_meeting_for_minutes(day, policies.READ_MINUTES)
     session = db.session()
-    if version := queries.current_version(session, meeting.id):
-        file = access.file_to_read(session, version)
+    if version := queries.find_current_version(session, meeting.id):
+        file = access.get_display_file(session, version)
         return download(files.read_content(file), filename=file.filename, media_type=domain.DOCX)
-    made = freezing.render_minutes(session, meeting.day, None)
-    return download(made.rendered.content, filename=made.filename, media_type=domain.DOCX)
+    draft_file = freezing.render_minutes(session, meeting.day, None)
+    return download(
+        draft_file.rendered.content, filename=draft_file.filename, media_type=domain.DOCX
+    )
 
 
 @routes.pages.get("/beslut")
 @requires(policies.READ_DECISIONS)
 def latest_decisions() -> ViewResponse:
     """Show the list of the newest year that has decisions."""
-    years = frozen.decision_years(db.session(), attested_only=_attested_only())
+    years = frozen.map_decision_years(db.session(), attested_only=_sees_only_attested())
     return decisions(max(years, default=clock.today().year))
 
 
@@ -132,15 +142,17 @@ def decisions(year: int) -> ViewResponse:
     """Show every § of the year with its decision (Beslutsförteckning)."""
     if not date.min.year < year <= date.max.year:
         raise NotFound
-    session, attested_only = db.session(), _attested_only()
+    session, attested_only = db.session(), _sees_only_attested()
     # a committee's decisions are for its own members
-    may = partial(require_actor().may, READ_MEETINGS)
-    rows = [*filter(may, frozen.decisions(session, year=year, attested_only=attested_only))]
-    missing = writing.unlisted_numbers(session, year=year, attested_only=attested_only)
-    years = frozen.decision_years(session, attested_only=attested_only)
-    whole = bool(url_if_allowed("registry.index"))
-    before = (
-        [*filter(may, legacy_minutes.decisions(session, year, whole=whole))]
+    may_read = partial(require_actor().may, READ_MEETINGS)
+    rows = [
+        *filter(may_read, frozen.list_decisions(session, year=year, attested_only=attested_only))
+    ]
+    unlisted = writing.list_unlisted_numbers(session, year=year, attested_only=attested_only)
+    years = frozen.map_decision_years(session, attested_only=attested_only)
+    may_read_register = bool(url_if_allowed("registry.index"))
+    imported_rows = (
+        [*filter(may_read, legacy_minutes.list_decisions(session, year, whole=may_read_register))]
         if years.get(year)
         else []
     )
@@ -148,16 +160,20 @@ def decisions(year: int) -> ViewResponse:
         "meetings/minutes/decisions.html",
         year=year,
         years=list(years),
-        number=len(rows) + len(before),
-        several=len({row.body_id for row in rows} | {row.body_id for row in before}) > 1,
-        register=whole,
-        rows=_listed(
-            rows, before, [*filter(may, missing)], organisation.get_charter(session), year
+        number=len(rows) + len(imported_rows),
+        several=len({row.body_id for row in rows} | {row.body_id for row in imported_rows}) > 1,
+        register=may_read_register,
+        rows=_build_decision_list(
+            rows,
+            imported_rows,
+            [*filter(may_read, unlisted)],
+            organisation.get_charter(session),
+            year,
         ),
     )
 
 
-class _Listed(NamedTuple):
+class _DecisionListRow(NamedTuple):
     """A row of the list of decisions: a §, or numbers that are missing and why (rule NUM)."""
 
     label: str
@@ -168,78 +184,91 @@ class _Listed(NamedTuple):
     reason: str = ""
 
 
-def _listed(
+def _build_decision_list(
     rows: Sequence[DecisionRow],
-    before: Sequence[legacy_minutes.EarlierDecisionRow],
-    missing: Sequence[UnlistedNumber],
+    imported_rows: Sequence[legacy_minutes.EarlierDecisionRow],
+    unlisted: Sequence[UnlistedNumber],
     charter: Charter,
     year: int,
-) -> list[_Listed]:
+) -> list[_DecisionListRow]:
     """Build the rows of the list of decisions, with gaps in the numbering in their places."""
-    notes = access.notes_of(db.session(), [row.paragraph_id for row in rows])
-    minutes = {day: url_for("minutes.read", day=day) for day in {row.held_on for row in rows}}
-    places = []
+    notes = access.map_notes_by_paragraph(db.session(), [row.paragraph_id for row in rows])
+    minutes_urls = {day: url_for("minutes.read", day=day) for day in {row.held_on for row in rows}}
+    keyed_rows = []
     for row in rows:
-        name = label(charter.get_paragraph_pattern(row.body_id, year), row.number, row.held_on.year)
-        href = f"{minutes[row.held_on]}#{terms.anchor(name)}"
+        paragraph_label = format_label(
+            charter.get_paragraph_pattern(row.body_id, year), row.number, row.held_on.year
+        )
+        href = f"{minutes_urls[row.held_on]}#{terms.label_to_anchor(paragraph_label)}"
         if row.immediate:
             href = url_for("minutes.immediate", day=row.held_on, number=row.number)
-        clauses = [f"att {shorten(clause)}" for clause in row.clauses]
-        listed = _Listed(name, row, href, clauses, notes.get(row.paragraph_id, ()))
-        places.append(((row.body_id, row.number), listed))
-    for one in before:  # their clauses have their own att
-        href = url_for("earlier.read", minutes_id=one.minutes_id, _anchor=f"p{one.number}")
-        listed = _Listed(f"§ {one.number}", one, href, [*map(shorten, one.clauses)])
-        places.append(((one.body_id, one.number), listed))
-    for gap in gaps([place for place, _ in places], missing):
-        name = terms.span_label(
+        clauses = [f"att {shorten_clause(clause)}" for clause in row.clauses]
+        list_row = _DecisionListRow(
+            paragraph_label, row, href, clauses, notes.get(row.paragraph_id, ())
+        )
+        keyed_rows.append(((row.body_id, row.number), list_row))
+    for imported_row in imported_rows:  # their clauses have their own att
+        href = url_for(
+            "earlier.read", minutes_id=imported_row.minutes_id, _anchor=f"p{imported_row.number}"
+        )
+        list_row = _DecisionListRow(
+            f"§ {imported_row.number}",
+            imported_row,
+            href,
+            [*map(shorten_clause, imported_row.clauses)],
+        )
+        keyed_rows.append(((imported_row.body_id, imported_row.number), list_row))
+    for gap in find_number_gaps([key for key, _ in keyed_rows], unlisted):
+        paragraph_label = terms.format_span_label(
             charter.get_paragraph_pattern(gap.body_id, year), gap.first, gap.last, year
         )
-        places.append(((gap.body_id, gap.first), _Listed(name, reason=gap.reason)))
-    return [listed for _, listed in sorted(places, key=itemgetter(0))]
+        keyed_rows.append(
+            ((gap.body_id, gap.first), _DecisionListRow(paragraph_label, reason=gap.reason))
+        )
+    return [list_row for _, list_row in sorted(keyed_rows, key=itemgetter(0))]
 
 
-def _attested_only() -> bool:
+def _sees_only_attested() -> bool:
     return not require_actor().may(policies.READ_UNATTESTED_DECISIONS)
 
 
-def shorten(text: str) -> str:
+def shorten_clause(text: str) -> str:
     """Return the beginning of a long att-sats, cut between words."""
-    if len(text) <= _CLAUSE:
+    if len(text) <= _MAX_CLAUSE_CHARS:
         return text
-    return text[:_CLAUSE].rsplit(" ", 1)[0].rstrip(" ,;:") + " …"
+    return text[:_MAX_CLAUSE_CHARS].rsplit(" ", 1)[0].rstrip(" ,;:") + " …"
 
 
 @routes.pages.get("/<day:day>/las")
 @requires(policies.FREEZE_MINUTES)
 def freeze(day: date) -> ViewResponse:
     """Show the page for freezing the minutes: their problems, or the freeze button."""
-    meeting = routes.meeting_with_minutes(day, policies.FREEZE_MINUTES)
-    if queries.current_version(db.session(), meeting.id) is not None:
+    meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
+    if queries.find_current_version(db.session(), meeting.id) is not None:
         return redirect_to("signing.attestation", day=day)
-    return _page(meeting, _build_freeze_form(meeting))
+    return _render_freeze_page(meeting, _build_freeze_form(meeting))
 
 
 @routes.pages.post("/<day:day>/las")
 @requires(policies.FREEZE_MINUTES)
 def do_freeze(day: date) -> ViewResponse:
     """Freeze the minutes; a second click finds them frozen and changes nothing."""
-    meeting = routes.meeting_with_minutes(day, policies.FREEZE_MINUTES)
+    meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
     form = _build_freeze_form(meeting)
-    service = close_and_freeze if isinstance(form, CloseAndFreezeForm) else freezing.freeze
+    service = close_and_freeze if isinstance(form, CloseAndFreezeForm) else freezing.freeze_minutes
     if form.run_on_submit(service, meeting=meeting):
         return flash_and_redirect(
             "Protokollet är låst och kan justeras.", "signing.attestation", day=day
         )
-    return _page(meeting, form)
+    return _render_freeze_page(meeting, form)
 
 
 @routes.pages.post("/<day:day>/osparat/<int:number>")
 @requires(policies.FREEZE_MINUTES)
 def dismiss_unsaved(day: date, number: int) -> ViewResponse:
     """Discard a text that could not be saved and is no longer needed."""
-    meeting = routes.meeting_with_minutes(day, policies.FREEZE_MINUTES)
-    routes.do(dismiss, meeting, unsaved_id=number)
+    meeting = routes.get_meeting_for_minutes(day, policies.FREEZE_MINUTES)
+    routes.run_in_transaction(dismiss_unsaved_text, meeting, unsaved_id=number)
     return flash_and_redirect(
         "Texten är borttagen. Den finns kvar i händelserna.", "minutes.freeze", day=day
     )
@@ -249,38 +278,44 @@ def _build_freeze_form(meeting: Meeting) -> FreezeForm:
     """Return the freeze form; for a meeting in session it also asks for the closing time."""
     if meeting.state is not MeetingState.IN_SESSION:
         return FreezeForm()
-    facts = queries.minutes_whole(db.session(), meeting.id)
+    facts = queries.load_minutes(db.session(), meeting.id)
     hours = facts.hours.until(clock.local_now())
     closed_on = hours.last_day if facts.planned.several_days else None
     return CloseAndFreezeForm(data={"closed_at": hours.ends_at, "closed_on": closed_on})
 
 
-def _page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
+def _render_freeze_page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
     session = db.session()
-    facts = queries.minutes_whole(session, meeting.id)
+    facts = queries.load_minutes(session, meeting.id)
     _association = organisation.get_association(session)  # held, so that it is loaded once
-    problems = [*freezing.to_freeze_first(session, facts), *freezing.missing(session, facts)]
-    problems += freezing.without_seat(session, facts)
+    problems = [
+        *freezing.warn_of_earlier_meetings(session, facts),
+        *freezing.list_freezing_problems(session, facts),
+    ]
+    problems += freezing.warn_of_unseated(session, facts)
     if isinstance(form, CloseAndFreezeForm):  # which asks for the time itself
-        problems = [problem for problem in problems if problem.place is not terms.MendedAt.CLOSING]
-    form.version.data = freezing.fingerprint(session, facts)
+        problems = [
+            problem for problem in problems if problem.place is not terms.FixLocation.CLOSING
+        ]
+    form.version.data = freezing.compute_fingerprint(session, facts)
     return form.render(
         "meetings/minutes/freeze.html",
         meeting=meeting,
         facts=facts,
-        errors=list_problems(meeting.day, problems, Weight.ERROR),
-        warnings=list_problems(meeting.day, problems, Weight.WARNING),
-        unsaved=queries.unsaved(session, meeting.id),
-        left_out=freezing.not_in_word(session, facts),
+        errors=list_problems(meeting.day, problems, Severity.ERROR),
+        warnings=list_problems(meeting.day, problems, Severity.WARNING),
+        unsaved=queries.list_unsaved_texts(session, meeting.id),
+        left_out=freezing.list_texts_missing_from_word(session, facts),
         signers=[
-            {"name": one.name, "note": terms.SIGNER_WORDS[one.role]} for one in signers(facts)
+            {"name": signer.name, "note": terms.SIGNER_WORDS[signer.role]}
+            for signer in list_signers(facts)
         ],
-        dates=dates_of(facts),
+        dates=compute_attestation_dates(facts),
         open_comments=sum(
             map(len, review.open_comments_by_paragraph(session, meeting.id).values())
         ),
         send_check=check_before_send(
-            session, (signer.person_id for signer in signers(facts)), with_entry_links=True
+            session, (signer.person_id for signer in list_signers(facts)), with_entry_links=True
         ),
     )
 
@@ -289,18 +324,18 @@ def _page(meeting: Meeting, form: FreezeForm) -> ViewResponse:
 @requires(policies.TAKE_EXTRACTS)
 def extracts(day: date) -> ViewResponse:
     """Show the §§ to choose from and the extracts that have been taken."""
-    meeting = _attested(day)
-    return _extracts_page(meeting, _extract_form(meeting))
+    meeting = _get_extractable_meeting_or_404(day)
+    return _render_extracts_page(meeting, _build_extract_form(meeting))
 
 
 @routes.pages.get(f"{_EXTRACTS}/<int:number>")
 @requires(policies.TAKE_EXTRACTS)
 def extract(day: date, number: int) -> ViewResponse:
     """Show the extract of one § as it will read, with the button that makes it."""
-    meeting = _attested(day)
-    if number not in {row["tal"] for row in _paragraphs(meeting)}:
+    meeting = _get_extractable_meeting_or_404(day)
+    if number not in {row["tal"] for row in _list_extractable_paragraphs(meeting)}:
         raise NotFound
-    _, context = services.extract_data(
+    _, context = services.prepare_extract(
         db.session(), actor=require_actor(), meeting=meeting, numbers=[number]
     )
     return render_template(
@@ -312,52 +347,55 @@ def extract(day: date, number: int) -> ViewResponse:
 @requires(policies.TAKE_EXTRACTS)
 def make_extract(day: date) -> ViewResponse:
     """Make the extract as a Word document and register it."""
-    meeting = _attested(day)
-    form = _extract_form(meeting)
+    meeting = _get_extractable_meeting_or_404(day)
+    form = _build_extract_form(meeting)
     if form.validate_on_submit() and (
-        made := form.run_for_result(
+        new_extract := form.run_for_result(
             services.make_extract,
             actor=require_actor(),
             meeting=meeting,
             numbers=form.numbers.data or [],
         )
     ):
-        sentence = f"Utdraget av {made.paragraphs} är klart och registrerat i diariet."
-        return flash_and_redirect(sentence, "minutes.extracts", day=day)
-    return _extracts_page(meeting, form)
+        message = f"Utdraget av {new_extract.paragraphs} är klart och registrerat i diariet."
+        return flash_and_redirect(message, "minutes.extracts", day=day)
+    return _render_extracts_page(meeting, form)
 
 
 @routes.pages.get(f"{_EXTRACTS}/fil/<int:extract_id>.docx")
 @requires(policies.TAKE_EXTRACTS)
 def extract_file(day: date, extract_id: int) -> ViewResponse:
     """Download an extract that has been made earlier."""
-    meeting = _attested(day)
-    taken = {one.id: one.file_version for one in frozen.extracts(db.session(), meeting.id)}
-    return download_stored(db.or_404(taken.get(extract_id)))
+    meeting = _get_extractable_meeting_or_404(day)
+    files_by_id = {
+        stored_extract.id: stored_extract.file_version
+        for stored_extract in frozen.list_extracts(db.session(), meeting.id)
+    }
+    return download_stored(db.or_404(files_by_id.get(extract_id)))
 
 
-def _attested(day: date) -> Meeting:
+def _get_extractable_meeting_or_404(day: date) -> Meeting:
     """Return the meeting with attested minutes, or a § attested at once; 404 before (rule O5)."""
-    meeting = routes.meeting_with_minutes(day, policies.TAKE_EXTRACTS)
-    if not attestation.extractable(db.session(), meeting):
+    meeting = routes.get_meeting_for_minutes(day, policies.TAKE_EXTRACTS)
+    if not attestation.list_extractable_versions(db.session(), meeting):
         raise NotFound
     return meeting
 
 
-def _paragraphs(meeting: Meeting) -> list[dict[str, Any]]:
-    versions = attestation.extractable(db.session(), meeting)
-    return [row for one in versions for row in one.data["paragrafer"]]
+def _list_extractable_paragraphs(meeting: Meeting) -> list[dict[str, Any]]:
+    versions = attestation.list_extractable_versions(db.session(), meeting)
+    return [row for version in versions for row in version.data["paragrafer"]]
 
 
-def _extract_form(meeting: Meeting) -> ExtractForm:
-    form, rows = ExtractForm(), _paragraphs(meeting)
+def _build_extract_form(meeting: Meeting) -> ExtractForm:
+    form, rows = ExtractForm(), _list_extractable_paragraphs(meeting)
     form.numbers.choices = [(row["tal"], f"{row['nummer']} {row['rubrik']}") for row in rows]
     return form
 
 
-def _extracts_page(meeting: Meeting, form: ExtractForm) -> ViewResponse:
+def _render_extracts_page(meeting: Meeting, form: ExtractForm) -> ViewResponse:
     return form.render(
         "meetings/minutes/extracts.html",
         meeting=meeting,
-        taken=frozen.extracts(db.session(), meeting.id),
+        taken=frozen.list_extracts(db.session(), meeting.id),
     )

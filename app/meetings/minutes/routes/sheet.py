@@ -14,14 +14,14 @@ from app.kernel.http.web import ViewResponse
 from app.meetings.agenda.domain import MeetingState, StandingPart
 from app.meetings.minutes import documents, routes
 from app.meetings.minutes.domain import sentences, shortcuts
-from app.meetings.minutes.domain.acts import acts
+from app.meetings.minutes.domain.acts import list_acts
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.presence import Attendee, recused, tried
-from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Weight
-from app.meetings.minutes.domain.wall import Mark, mark_of
+from app.meetings.minutes.domain.presence import Attendee, recused, was_ruled_not_recused
+from app.meetings.minutes.domain.terms import Capacity, ChangeKind, Severity
+from app.meetings.minutes.domain.wall import ProgressMark, compute_progress_mark
 from app.meetings.minutes.forms import NewParagraphForm
 from app.meetings.minutes.policies import FREEZE_MINUTES
-from app.meetings.minutes.routes.problems import listed
+from app.meetings.minutes.routes.problems import list_problem_links
 from app.meetings.minutes.services import freezing
 from app.meetings.minutes.services.rulings import FIELD_PREFIX
 from app.meetings.review import queries as review
@@ -29,7 +29,9 @@ from app.meetings.review import queries as review
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
-_COMINGS = frozenset({ChangeKind.ARRIVED, ChangeKind.LEFT, ChangeKind.PRESENT, ChangeKind.ABSENT})
+_PRESENCE_CHANGE_KINDS = frozenset(
+    {ChangeKind.ARRIVED, ChangeKind.LEFT, ChangeKind.PRESENT, ChangeKind.ABSENT}
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,7 +39,7 @@ class Row:
     """A § as the editor shows it while collapsed."""
 
     paragraph: ParagraphFacts
-    mark: Mark
+    mark: ProgressMark
     shortcut: shortcuts.Shortcut | None
     is_as_proposed: bool
     may_take_back: bool
@@ -58,24 +60,31 @@ def render_sheet(
 ) -> ViewResponse:
     """Render the page, or a template that extends it, with ``paragraph`` open."""
     # Checking a ruling against its matter takes queries, so an unchanged one waits for the lock.
-    checked = [each for each in facts.paragraphs if each is paragraph or _has_changed_ruling(each)]
-    problems = freezing.missing(db.session(), facts, only=checked)
-    faulty = {each.position for each in problems if each.field.startswith(FIELD_PREFIX)}
-    rows = [_describe_row(facts, each, is_faulty=each.place in faulty) for each in facts.paragraphs]
+    checked = [
+        other for other in facts.paragraphs if other is paragraph or _has_changed_ruling(other)
+    ]
+    problems = freezing.list_freezing_problems(db.session(), facts, only=checked)
+    faulty_places = {
+        problem.position for problem in problems if problem.field.startswith(FIELD_PREFIX)
+    }
+    rows = [
+        _build_row(facts, other, is_faulty=other.place in faulty_places)
+        for other in facts.paragraphs
+    ]
     unfinished = [row.paragraph for row in rows if row.mark.state != "done"]
     current = paragraph or next(iter([*unfinished, *facts.paragraphs]), None)
-    quick = [row.paragraph for row in rows if row.shortcut]
+    with_shortcut = [row.paragraph for row in rows if row.shortcut]
     sheet = {
         "rows": rows,
         "done": len(rows) - len(unfinished),
-        "unfinished": facts.spans(each.place for each in unfinished) if unfinished else "",
+        "unfinished": facts.spans(other.place for other in unfinished) if unfinished else "",
         "first_unfinished": unfinished[0].place if unfinished else None,
-        "quick": quick,
-        "quick_span": facts.spans(each.place for each in quick) if quick else "",
+        "quick": with_shortcut,
+        "quick_span": facts.spans(other.place for other in with_shortcut) if with_shortcut else "",
         "just_finished": request.args.getlist("klar", type=int),
-        "presence": current and _describe_presence(facts, current),
-        "must": listed(facts.held_on, problems, Weight.ERROR),
-        "should": listed(facts.held_on, problems, Weight.WARNING),
+        "presence": current and _build_presence_panel(facts, current),
+        "must": list_problem_links(facts.held_on, problems, Severity.ERROR),
+        "should": list_problem_links(facts.held_on, problems, Severity.WARNING),
         "new_form": NewParagraphForm.of(facts, formdata=None),
         "comments": review.open_comments_by_paragraph(db.session(), meeting.id),
         "draft_requests": review.list_draft_requests(db.session(), meeting.id),
@@ -97,8 +106,8 @@ def render_in_paragraph(
     **context: Any,
 ) -> ViewResponse:
     """Render a form inside its § in the editor, or alone when opened from a room page."""
-    context["back"] = routes.paragraph_address(meeting.day, paragraph.place)
-    if routes.origin():
+    context["back"] = routes.build_return_url(meeting.day, paragraph.place)
+    if routes.get_origin_args():
         return form.render(template, meeting=meeting, facts=facts, paragraph=paragraph, **context)
     return render_sheet(template, form, meeting, facts, paragraph, has_task=True, **context)
 
@@ -108,71 +117,83 @@ def _has_changed_ruling(paragraph: ParagraphFacts) -> bool:
     return ruling is not None and not ruling.has_same_effect(paragraph.proposed_ruling)
 
 
-def _describe_row(facts: MinutesFacts, paragraph: ParagraphFacts, *, is_faulty: bool) -> Row:
-    elects = paragraph.standing is StandingPart.ATTESTERS and not paragraph.immediate_version
+def _build_row(facts: MinutesFacts, paragraph: ParagraphFacts, *, is_faulty: bool) -> Row:
+    elects_attesters = (
+        paragraph.standing is StandingPart.ATTESTERS and not paragraph.immediate_version
+    )
     clause = sentences.attesters_clause([person.name for person in facts.attesters] or ["…"])
-    usual = {clause} if facts.attesters else set(paragraph.proposal)
-    naming = (index for index, text in enumerate(paragraph.clauses) if text in usual)
+    default_clauses = {clause} if facts.attesters else set(paragraph.proposal)
+    naming_indexes = (
+        index for index, text in enumerate(paragraph.clauses) if text in default_clauses
+    )
     return Row(
         paragraph=paragraph,
-        mark=Mark("missing", "beslutet behöver rättas") if is_faulty else mark_of(facts, paragraph),
+        mark=ProgressMark("missing", "beslutet behöver rättas")
+        if is_faulty
+        else compute_progress_mark(facts, paragraph),
         shortcut=None if is_faulty else shortcuts.find_shortcut(facts, paragraph),
         is_as_proposed=shortcuts.is_decided_as_proposed(paragraph),
-        may_take_back=shortcuts.may_take_back(paragraph),
-        sentences=documents.composed_sentences(facts, paragraph.place),
-        acts=[act.text for act in acts(facts, paragraph.place)],
-        candidates=_list_candidates(facts, paragraph.place) if elects else [],
-        attester_clause=next(naming, None) if elects else None,
+        may_take_back=shortcuts.can_undo_shortcut(paragraph),
+        sentences=documents.list_generated_sentences(facts, paragraph.place),
+        acts=[act.text for act in list_acts(facts, paragraph.place)],
+        candidates=_list_attester_candidates(facts, paragraph.place) if elects_attesters else [],
+        attester_clause=next(naming_indexes, None) if elects_attesters else None,
     )
 
 
-def _list_candidates(facts: MinutesFacts, place: int) -> list[Attendee]:
-    serving = {service.person.id for service in facts.table.serving(place)}
+def _list_attester_candidates(facts: MinutesFacts, place: int) -> list[Attendee]:
+    serving_ids = {service.person.id for service in facts.table.serving(place)}
     return [
         person
         for person in facts.attendees
         if person.attests
-        or (person.id in serving and not person.chairs and not person.takes_minutes)
+        or (person.id in serving_ids and not person.chairs and not person.takes_minutes)
     ]
 
 
-def _describe_presence(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Any]:
+def _build_presence_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Any]:
     table, place = facts.table, paragraph.place
     groups: dict[str, list[tuple[Attendee, str]]] = {"Ledamöter": [], "Ersättare": [], "Övriga": []}
     for person in facts.attendees:
         group = "Ledamöter" if person.seated else "Ersättare" if person.substitute else "Övriga"
-        groups[group].append((person, ", ".join(_list_notes(facts, person, place))))
+        groups[group].append((person, ", ".join(_list_presence_notes(facts, person, place))))
     return {
         "paragraph": paragraph,
         "quorum": table.quorum(place),
-        "questions": [(each, table.quorum(place, each)) for each in table.asked(place)[1:]],
+        "questions": [
+            (question, table.quorum(place, question)) for question in table.questions_at(place)[1:]
+        ],
         "groups": groups,
     }
 
 
-def _list_notes(facts: MinutesFacts, person: Attendee, place: int) -> list[str]:
+def _list_presence_notes(facts: MinutesFacts, person: Attendee, place: int) -> list[str]:
     """List the notes shown beside a person's tick at a §: duties, recusal, exceptions."""
     table = facts.table
-    service = next((each for each in table.serving(place) if each.person.id == person.id), None)
-    leads = "ordförande" if person.capacity is Capacity.CHAIR else "leder paragrafen"
+    service = next(
+        (candidate for candidate in table.serving(place) if candidate.person.id == person.id), None
+    )
+    chair_label = "ordförande" if person.capacity is Capacity.CHAIR else "leder paragrafen"
     is_idle = (
         person.substitute
         and person in table.present(place)
-        and not any(person in table.servers(place, each) for each in table.asked(place))
+        and not any(
+            person in table.servers(place, question) for question in table.questions_at(place)
+        )
     )
     notes = {
-        leads: person == table.chair(place),
+        chair_label: person == table.chair(place),
         "sekreterare": person == table.secretary(place),
         "justerare": person.attests,
         "jäv": recused(person, place),
-        "prövat, ej jäv": tried(person, place),
+        "prövat, ej jäv": was_ruled_not_recused(person, place),
         "tjänstgör inte": is_idle,
     }
     if service and person.substitute:
         notes[f"för {service.replaces.name}" if service.replaces else "på vakant plats"] = True
-    others = (
-        sentences.change_words(facts, change)
+    change_notes = (
+        sentences.describe_change(facts, change)
         for change in person.changes
-        if change.kind in _COMINGS or (change.question and change.first == place)
+        if change.kind in _PRESENCE_CHANGE_KINDS or (change.question and change.first == place)
     )
-    return [*(text for text, holds in notes.items() if holds), *others]
+    return [*(text for text, applies in notes.items() if applies), *change_notes]

@@ -10,14 +10,14 @@ from app.meetings.minutes.services.attestation import (
     Proof,
     attested,
     attested_immediately,
-    attested_version,
-    extract_data,
+    build_attested_minutes,
+    get_pending_signer,
+    get_signable_version,
     make_extract,
     notice_sentence,
-    open_version,
-    own_signer,
-    sign,
+    prepare_extract,
+    sign_version,
 )
 from app.meetings.minutes.services.decisions import add_clause, remove_clause
-from app.meetings.minutes.services.freezing import unlock, unlock_immediate
-from app.meetings.minutes.services.rulings import check_ruling, confirm_text, state_ruling
+from app.meetings.minutes.services.freezing import unlock_immediate, unlock_minutes
+from app.meetings.minutes.services.rulings import check_ruling, confirm_text, set_ruling

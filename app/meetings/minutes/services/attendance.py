@@ -19,8 +19,12 @@ from app.meetings.minutes.domain.attending import match_substitutes
 from app.meetings.minutes.domain.terms import SEATED, Capacity, ChangeKind, Mode
 from app.meetings.minutes.models import Attendance
 from app.meetings.minutes.queries import whole, writing
-from app.meetings.minutes.services.access import note_roster, own_attendance, writable
-from app.meetings.minutes.services.changes import new_change
+from app.meetings.minutes.services.access import (
+    audit_roster_change,
+    get_meeting_attendance,
+    require_writable,
+)
+from app.meetings.minutes.services.changes import build_change
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -51,14 +55,16 @@ def set_distance(
     Raises:
         DomainError: ``minutes.not_open``.
     """
-    minutes = writable(session, meeting)
-    rows = {row.id: row for row in writing.attendances_of(session, meeting.id)}
-    known = [mark for mark in marks if mark.attendance_id in rows]
-    changed = [one for one in known if set_mode(rows[one.attendance_id], one.mode, one.reason)]
+    minutes = require_writable(session, meeting)
+    rows = {row.id: row for row in writing.list_attendances(session, meeting.id)}
+    known_marks = [mark for mark in marks if mark.attendance_id in rows]
+    changed = [
+        mark for mark in known_marks if set_mode(rows[mark.attendance_id], mark.mode, mark.reason)
+    ]
     if minutes.distance_basis == basis.strip() and not changed:
         return
     minutes.distance_basis = basis.strip()
-    note_roster(session, actor, meeting, "distance", "ändrade vilka som deltar på distans")
+    audit_roster_change(session, actor, meeting, "distance", "ändrade vilka som deltar på distans")
 
 
 def set_mode(row: Attendance, mode: Mode, reason: str = "") -> bool:
@@ -68,7 +74,9 @@ def set_mode(row: Attendance, mode: Mode, reason: str = "") -> bool:
     return before != (row.mode, row.mode_reason)
 
 
-OUTSIDE = frozenset({Capacity.OFFICIAL, Capacity.CO_OPTED, Capacity.PRESENTER, Capacity.GUEST})
+NON_MEMBER_CAPACITIES = frozenset(
+    {Capacity.OFFICIAL, Capacity.CO_OPTED, Capacity.PRESENTER, Capacity.GUEST}
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,16 +97,20 @@ def set_attendance(
         DomainError: ``attendance.seat_taken``, ``attendance.only_substitutes``;
             ``minutes.not_open``.
     """
-    writable(session, meeting)
-    rows = {row.id: row for row in writing.attendances_of(session, meeting.id)}
-    known = [mark for mark in marks if mark.attendance_id in rows]
-    _check_seats(rows, _all_marks(rows, known))
-    ticked = {m.attendance_id for m in known if m.present != rows[m.attendance_id].present}
-    changed = [mark for mark in known if _apply(rows[mark.attendance_id], mark)]
+    require_writable(session, meeting)
+    rows = {row.id: row for row in writing.list_attendances(session, meeting.id)}
+    known_marks = [mark for mark in marks if mark.attendance_id in rows]
+    _check_seats(rows, _merge_with_stored_marks(rows, known_marks))
+    toggled_ids = {
+        m.attendance_id for m in known_marks if m.present != rows[m.attendance_id].present
+    }
+    changed = [mark for mark in known_marks if _apply_mark(rows[mark.attendance_id], mark)]
     if changed:
-        who = pluralize(len(changed), "en person", "personer")
-        note_roster(session, actor, meeting, "attendance", f"ändrade närvaron för {who}")
-    return ticked
+        count_text = pluralize(len(changed), "en person", "personer")
+        audit_roster_change(
+            session, actor, meeting, "attendance", f"ändrade närvaron för {count_text}"
+        )
+    return toggled_ids
 
 
 def mark_presence(
@@ -112,23 +124,25 @@ def mark_presence(
 
 def seat_substitutes(session: Session, meeting: Meeting, changed_ids: Container[int]) -> None:
     session.flush()
-    table = whole.minutes_whole(session, meeting.id).table
+    table = whole.load_minutes(session, meeting.id).table
     for substitute_id, regular_id in match_substitutes(table, changed_ids).items():
-        own_attendance(session, meeting, substitute_id).replaces_id = regular_id
+        get_meeting_attendance(session, meeting, substitute_id).replaces_id = regular_id
 
 
-def _all_marks(rows: dict[int, Attendance], marks: Sequence[RosterMark]) -> list[RosterMark]:
+def _merge_with_stored_marks(
+    rows: dict[int, Attendance], marks: Sequence[RosterMark]
+) -> list[RosterMark]:
     """Return a mark for everybody: the new one, or else the stored state."""
-    marked = {mark.attendance_id for mark in marks}
-    rest = [
+    marked_ids = {mark.attendance_id for mark in marks}
+    stored_marks = [
         RosterMark(row.id, present=row.present, replaces_id=row.replaces_id)
         for row in rows.values()
-        if row.id not in marked
+        if row.id not in marked_ids
     ]
-    return [*rest, *marks]
+    return [*stored_marks, *marks]
 
 
-def _apply(row: Attendance, mark: RosterMark) -> bool:
+def _apply_mark(row: Attendance, mark: RosterMark) -> bool:
     before = (row.present, row.replaces_id)
     row.present, row.replaces_id = mark.present, mark.replaces_id
     return before != (mark.present, mark.replaces_id)
@@ -136,7 +150,7 @@ def _apply(row: Attendance, mark: RosterMark) -> bool:
 
 def _check_seats(rows: dict[int, Attendance], marks: Sequence[RosterMark]) -> None:
     """Refuse anybody but a substitute in another's seat, and two substitutes in the same."""
-    taken: dict[int, Attendance] = {}
+    substitutes_by_seat: dict[int, Attendance] = {}
     for mark in marks:
         row, regular = rows[mark.attendance_id], rows.get(mark.replaces_id or 0)
         if mark.replaces_id is None:
@@ -147,11 +161,13 @@ def _check_seats(rows: dict[int, Attendance], marks: Sequence[RosterMark]) -> No
             or regular.capacity not in SEATED
         ):
             raise DomainError("attendance.only_substitutes")
-        if regular.id in taken and mark.present:
-            other = taken[regular.id].person.name
-            raise DomainError("attendance.seat_taken", other=other, regular=regular.person.name)
+        if regular.id in substitutes_by_seat and mark.present:
+            other_name = substitutes_by_seat[regular.id].person.name
+            raise DomainError(
+                "attendance.seat_taken", other=other_name, regular=regular.person.name
+            )
         if mark.present:
-            taken[regular.id] = row
+            substitutes_by_seat[regular.id] = row
 
 
 def add_person(
@@ -177,8 +193,8 @@ def add_person(
     Raises:
         DomainError: on ``capacity``, ``person`` or ``family_name``; ``minutes.not_open``.
     """
-    writable(session, meeting)
-    if capacity not in OUTSIDE:
+    require_writable(session, meeting)
+    if capacity not in NON_MEMBER_CAPACITIES:
         raise DomainError("attendance.only_outsiders", field="capacity")
     if person_id is not None:
         person = accounts_queries.get_person_entity(session, person_id)
@@ -192,10 +208,10 @@ def add_person(
         person = accounts.create_person(session, actor=actor, facts=facts)
     else:
         raise DomainError("attendance.name_missing", field="family_name")
-    rows = writing.attendances_of(session, meeting.id)
+    rows = writing.list_attendances(session, meeting.id)
     if any(row.person_id == person.id for row in rows):
         raise DomainError("attendance.already_there", field="person", name=person.name)
-    made = Attendance(
+    attendance = Attendance(
         meeting_id=meeting.id,
         person_id=person.id,
         position=max((row.position for row in rows), default=0) + 1,
@@ -204,11 +220,11 @@ def add_person(
         organisation=(organisation or person.organisation).strip(),
         present=from_paragraph_id is None,
     )
-    session.add(made)
+    session.add(attendance)
     session.flush()
     if from_paragraph_id is not None:
-        made.changes.append(
-            new_change(
+        attendance.changes.append(
+            build_change(
                 session,
                 meeting,
                 kind=ChangeKind.PRESENT,
@@ -217,8 +233,10 @@ def add_person(
                 partly=partly,
             )
         )
-    note_roster(session, actor, meeting, "person_added", f"satte upp {person.name} i närvaron")
-    return made
+    audit_roster_change(
+        session, actor, meeting, "person_added", f"satte upp {person.name} i närvaron"
+    )
+    return attendance
 
 
 def edit_person(
@@ -240,18 +258,23 @@ def edit_person(
     Raises:
         DomainError: ``attendance.only_outsiders`` on ``capacity``; ``minutes.not_open``.
     """
-    writable(session, meeting)
-    row = own_attendance(session, meeting, attendance_id)
-    wanted = capacity or row.capacity
-    if wanted is not row.capacity and not {wanted, row.capacity} <= OUTSIDE:
+    require_writable(session, meeting)
+    row = get_meeting_attendance(session, meeting, attendance_id)
+    new_capacity = capacity or row.capacity
+    if (
+        new_capacity is not row.capacity
+        and not {new_capacity, row.capacity} <= NON_MEMBER_CAPACITIES
+    ):
         raise DomainError("attendance.only_outsiders", field="capacity")
     before = (row.capacity, row.title, row.organisation)
-    after = (wanted, title.strip(), organisation.strip())
-    moved = mode is not None and set_mode(row, mode, mode_reason)
-    if before == after and not moved:
+    after = (new_capacity, title.strip(), organisation.strip())
+    mode_changed = mode is not None and set_mode(row, mode, mode_reason)
+    if before == after and not mode_changed:
         return
     row.capacity, row.title, row.organisation = after
-    note_roster(session, actor, meeting, "person_edited", f"ändrade {row.person.name} i närvaron")
+    audit_roster_change(
+        session, actor, meeting, "person_edited", f"ändrade {row.person.name} i närvaron"
+    )
 
 
 def remove_person(
@@ -263,26 +286,29 @@ def remove_person(
         DomainError: ``attendance.cannot_remove``, ``attendance.raised_recusal``;
             ``minutes.not_open``.
     """
-    writable(session, meeting)
-    row = own_attendance(session, meeting, attendance_id)
-    if row.capacity not in OUTSIDE or row.takes_minutes:
+    require_writable(session, meeting)
+    row = get_meeting_attendance(session, meeting, attendance_id)
+    if row.capacity not in NON_MEMBER_CAPACITIES or row.takes_minutes:
         raise DomainError("attendance.cannot_remove")
     name = row.person.name
-    if whole.named_in_deliberations(session, row.id):
+    if whole.is_named_in_deliberations(session, row.id):
         raise DomainError("attendance.named_in_paragraphs", name=name)
-    if any(change.raised_by_id == row.id for change in writing.changes_of(session, meeting.id)):
+    if any(
+        change.raised_by_id == row.id
+        for change in writing.list_attendance_changes(session, meeting.id)
+    ):
         raise DomainError("attendance.raised_recusal", name=name)
     session.delete(row)
-    note_roster(session, actor, meeting, "person_removed", f"tog bort {name} ur närvaron")
+    audit_roster_change(session, actor, meeting, "person_removed", f"tog bort {name} ur närvaron")
 
 
-def begin_from_replies(people: Sequence[Attendance], replies: Sequence[ReplyRow]) -> None:
+def prefill_from_replies(attendances: Sequence[Attendance], replies: Sequence[ReplyRow]) -> None:
     """Prefill the roster from the replies: absent, remote, or serving for a regular.
 
     A substitute who has accepted is present, in the seat of the regular they were asked to serve
     for. People who have not replied keep the roster's default.
     """
-    rows = {row.person_id: row for row in people}
+    rows = {row.person_id: row for row in attendances}
     for reply in replies:
         row = rows.get(reply.person_id)
         if row is None or reply.answer is None:
@@ -293,16 +319,16 @@ def begin_from_replies(people: Sequence[Attendance], replies: Sequence[ReplyRow]
         if reply.answer is ReplyAnswer.DISTANCE:
             row.mode = Mode.VIDEO
         if row.capacity is Capacity.SUBSTITUTE:
-            _substitute(row, rows.get(reply.serves_for_id or 0))
+            _mark_substitute_present(row, rows.get(reply.serves_for_id or 0))
 
 
-def _substitute(row: Attendance, regular: Attendance | None) -> None:
+def _mark_substitute_present(row: Attendance, regular: Attendance | None) -> None:
     row.present = True
     if regular is not None and regular.capacity in SEATED:
         row.replaces = regular
 
 
-def answer_call(
+def record_roll_call(
     session: Session,
     *,
     actor: Actor | None,
@@ -318,21 +344,21 @@ def answer_call(
     Raises:
         DomainError: ``minutes.not_open``.
     """
-    writable(session, meeting)
-    row = own_attendance(session, meeting, attendance_id)
-    rows = writing.attendances_of(session, meeting.id)
-    freed = [one for one in rows if present and one.replaces_id == row.id]
-    for one in freed:
-        one.replaces_id = None
-    changed = _set_mode(row, distance=present and distance)
-    if row.present == present and not changed and not freed:
+    require_writable(session, meeting)
+    row = get_meeting_attendance(session, meeting, attendance_id)
+    rows = writing.list_attendances(session, meeting.id)
+    stand_ins = [stand_in for stand_in in rows if present and stand_in.replaces_id == row.id]
+    for stand_in in stand_ins:
+        stand_in.replaces_id = None
+    changed = _set_remote(row, distance=present and distance)
+    if row.present == present and not changed and not stand_ins:
         return
     row.present = present
     name = row.person.name
-    note_roster(session, actor, meeting, "called", f"prickade av {name} vid uppropet")
+    audit_roster_change(session, actor, meeting, "called", f"prickade av {name} vid uppropet")
 
 
-def _set_mode(row: Attendance, *, distance: bool) -> bool:
+def _set_remote(row: Attendance, *, distance: bool) -> bool:
     if not distance:
         return set_mode(row, Mode.IN_ROOM)
     if row.mode is not Mode.IN_ROOM:
@@ -340,7 +366,7 @@ def _set_mode(row: Attendance, *, distance: bool) -> bool:
     return set_mode(row, Mode.VIDEO)
 
 
-def call_in(
+def assign_substitute(
     session: Session,
     *,
     actor: Actor | None,
@@ -354,14 +380,14 @@ def call_in(
         DomainError: ``attendance.seat_taken``, ``attendance.only_substitutes``;
             ``minutes.not_open``.
     """
-    writable(session, meeting)
-    absent = own_attendance(session, meeting, absent_id)
+    require_writable(session, meeting)
+    absent = get_meeting_attendance(session, meeting, absent_id)
     marks = [
-        RosterMark(one.id, present=one.present)
-        for one in writing.attendances_of(session, meeting.id)
-        if one.replaces_id == absent.id and one.id != substitute_id
+        RosterMark(attendance.id, present=attendance.present)
+        for attendance in writing.list_attendances(session, meeting.id)
+        if attendance.replaces_id == absent.id and attendance.id != substitute_id
     ]
     if substitute_id is not None:
-        own_attendance(session, meeting, substitute_id)
+        get_meeting_attendance(session, meeting, substitute_id)
         marks.append(RosterMark(substitute_id, present=True, replaces_id=absent.id))
     set_attendance(session, actor=actor, meeting=meeting, marks=marks)

@@ -28,8 +28,8 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingEvent
 from app.meetings.minutes import queries
-from app.meetings.minutes.documents import Context, extract_context
-from app.meetings.minutes.domain.decision import decide
+from app.meetings.minutes.documents import Context, build_extract_context
+from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.freezing import AttestedMinutes
 from app.meetings.minutes.domain.terms import (
@@ -39,9 +39,17 @@ from app.meetings.minutes.domain.terms import (
     AttestationMethod,
 )
 from app.meetings.minutes.models import Attestation, Extract, MinutesVersion, Signer
-from app.meetings.minutes.queries.frozen import frozen_versions, logged, signatures
+from app.meetings.minutes.queries.frozen import (
+    list_all_attestations,
+    list_all_versions,
+    list_audit_entries,
+)
 from app.meetings.minutes.services import returning, rulings
-from app.meetings.minutes.services.access import locked_meeting, note, notes_of
+from app.meetings.minutes.services.access import (
+    lock_and_refresh_meeting,
+    map_notes_by_paragraph,
+    record_audit,
+)
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -68,7 +76,7 @@ class Proof:
     evidence_id: int | None = None
 
 
-def sign(
+def sign_version(
     session: Session,
     *,
     actor: Actor | None,
@@ -88,11 +96,11 @@ def sign(
         NotFound: when there is no such version.
     """
     # The lock makes one of two concurrent last signers see the other's signature.
-    locked_meeting(session, queries.version(session, version_id).meeting_id)
-    version = open_version(session, version_id)
-    signer = own_signer(actor, version, person_id)
+    lock_and_refresh_meeting(session, queries.get_version(session, version_id).meeting_id)
+    version = get_signable_version(session, version_id)
+    signer = get_pending_signer(actor, version, person_id)
     _check_bytes_and_day(version, sha256, proof.attested_on)
-    made = Attestation(
+    attestation = Attestation(
         minutes_version_id=version.id,
         person_id=person_id,
         sha256=sha256,
@@ -104,49 +112,74 @@ def sign(
         assurance=proof.assurance,
         evidence_id=proof.evidence_id,
     )
-    session.add(made)
-    _note_signature(session, actor, version, signer, made)
+    session.add(attestation)
+    _audit_signature(session, actor, version, signer, attestation)
     _finish_when_all_have_signed(session, actor, version.id)
-    return made
+    return attestation
 
 
-def _note_signature(
+def _audit_signature(
     session: Session,
     actor: Actor | None,
     version: MinutesVersion,
     signer: Signer,
-    made: Attestation,
+    attestation: Attestation,
 ) -> None:
-    what = "protokollet" if version.paragraph_id is None else "en omedelbart justerad paragraf"
-    own = actor is not None and actor.person_id == signer.person_id
-    sentence = f"registrerade att {signer.name} har justerat {what} {METHOD_SHORT[made.method]}"
-    if own and made.method is not AttestationMethod.ON_PAPER:
-        sentence = f"justerade {what}"
-    note(session, actor, version.meeting, "attested", sentence, **_as_logged(made))
+    document_name = (
+        "protokollet" if version.paragraph_id is None else "en omedelbart justerad paragraf"
+    )
+    is_own_signature = actor is not None and actor.person_id == signer.person_id
+    sentence = (
+        f"registrerade att {signer.name} har justerat {document_name} "
+        f"{METHOD_SHORT[attestation.method]}"
+    )
+    if is_own_signature and attestation.method is not AttestationMethod.ON_PAPER:
+        sentence = f"justerade {document_name}"
+    record_audit(
+        session,
+        actor,
+        version.meeting,
+        "attested",
+        sentence,
+        **_attestation_log_details(attestation),
+    )
 
 
-def _as_logged(one: Attestation) -> dict[str, Any]:
-    kept = {name: getattr(one, name) for name in ("sha256", "method", "assurance", "person_id")}
-    return kept | {"attested_on": one.attested_on.isoformat()}
+def _attestation_log_details(attestation: Attestation) -> dict[str, Any]:
+    details = {
+        name: getattr(attestation, name) for name in ("sha256", "method", "assurance", "person_id")
+    }
+    return details | {"attested_on": attestation.attested_on.isoformat()}
 
 
-def note_imported(session: Session, actor: Actor | None, meeting: Meeting) -> None:
+def audit_imported_signatures(session: Session, actor: Actor | None, meeting: Meeting) -> None:
     """Write an audit entry for each imported signature, so that it can be verified later."""
-    for version in (one for one in frozen_versions(session) if one.meeting_id == meeting.id):
-        for signer, one in zip(version.signers, version.signatures, strict=True):
-            if one is not None:
+    for version in (
+        frozen_version
+        for frozen_version in list_all_versions(session)
+        if frozen_version.meeting_id == meeting.id
+    ):
+        for signer, attestation in zip(version.signers, version.signatures, strict=True):
+            if attestation is not None:
                 sentence = f"läste in underskriften av {signer.name} från en fil"
-                note(session, actor, meeting, "attested", sentence, **_as_logged(one))
+                record_audit(
+                    session,
+                    actor,
+                    meeting,
+                    "attested",
+                    sentence,
+                    **_attestation_log_details(attestation),
+                )
     session.flush()
 
 
-def open_version(session: Session, version_id: int) -> MinutesVersion:
+def get_signable_version(session: Session, version_id: int) -> MinutesVersion:
     """Return a version that can be signed.
 
     Raises:
         DomainError: ``attest.not_frozen`` when it has been unlocked, ``attest.done``.
     """
-    version = queries.version(session, version_id)
+    version = queries.get_version(session, version_id)
     if version.voided_at is not None:
         raise DomainError("attest.not_frozen")
     if not version.waiting:
@@ -154,19 +187,21 @@ def open_version(session: Session, version_id: int) -> MinutesVersion:
     return version
 
 
-def own_signer(actor: Actor | None, version: MinutesVersion, person_id: int) -> Signer:
+def get_pending_signer(actor: Actor | None, version: MinutesVersion, person_id: int) -> Signer:
     """Return the person's Signer row, if they are to sign and have not yet (rule ATT).
 
     Raises:
         DomainError: ``attest.not_signer``, ``attest.twice``.
     """
-    found = next((one for one in version.signers if one.person_id == person_id), None)
-    if found is None:
+    signer = next(
+        (candidate for candidate in version.signers if candidate.person_id == person_id), None
+    )
+    if signer is None:
         name = actor.name if actor and actor.person_id == person_id else "Personen"
         raise DomainError("attest.not_signer", name=name)
     if version.signature_of(person_id):
-        raise DomainError("attest.twice", name=found.name)
-    return found
+        raise DomainError("attest.twice", name=signer.name)
+    return signer
 
 
 def _check_bytes_and_day(version: MinutesVersion, sha256: str, attested_on: date) -> None:
@@ -181,48 +216,48 @@ def _check_bytes_and_day(version: MinutesVersion, sha256: str, attested_on: date
 
 def _finish_when_all_have_signed(session: Session, actor: Actor | None, version_id: int) -> None:
     session.flush()
-    version = queries.version(session, version_id)
+    version = queries.get_version(session, version_id)
     if version.waiting:
         return
-    told = attested_version(session, version)
+    attested_minutes = build_attested_minutes(session, version)
     if version.paragraph_id is not None:
-        attested_immediately(session, actor, told)
+        attested_immediately(session, actor, attested_minutes)
         return
-    facts = queries.minutes_whole(session, version.meeting_id)
-    agenda_services.step(
+    facts = queries.load_minutes(session, version.meeting_id)
+    agenda_services.transition_meeting(
         session,
         actor=actor,
-        meeting=agenda_queries.meeting(session, version.meeting_id),
+        meeting=agenda_queries.get_meeting(session, version.meeting_id),
         event=MeetingEvent.ATTEST,
         sentence=f"justerade som den sista, och protokollet {facts.span} är därmed justerat",
     )
-    _register(session, actor, facts, version)
-    attested(session, actor, told)
+    _register_minutes(session, actor, facts, version)
+    attested(session, actor, attested_minutes)
 
 
-def attested_version(session: Session, version: MinutesVersion) -> AttestedMinutes:
+def build_attested_minutes(session: Session, version: MinutesVersion) -> AttestedMinutes:
     """Summarize a fully signed version, of the minutes or one §, for other packages."""
-    held = agenda_queries.meeting(session, version.meeting_id)
+    meeting = agenda_queries.get_meeting(session, version.meeting_id)
     frozen = version.data
     return AttestedMinutes(
         version_id=version.id,
-        meeting_id=held.id,
-        case_id=held.case_id,
-        case_number=held.case.number,
-        body_name=held.body.name,
-        meeting_on=held.held_on,
+        meeting_id=meeting.id,
+        case_id=meeting.case_id,
+        case_number=meeting.case.number,
+        body_name=meeting.body.name,
+        meeting_on=meeting.held_on,
         paragraphs=frozen["paragrafspann"],
-        attested_on=max(one.attested_on for one in version.attestations),
+        attested_on=max(attestation.attested_on for attestation in version.attestations),
         kept_at=frozen["anslag"]["forvaras"],
         sha256=version.sha256,
-        signers=tuple(f"{one.name}, {SIGNER_WORDS[one.role]}" for one in version.signers),
+        signers=tuple(f"{signer.name}, {SIGNER_WORDS[signer.role]}" for signer in version.signers),
         letterhead=frozen["forbund"],
         dates=frozen["sammantradesdatum"],
         paragraph_id=version.paragraph_id,
     )
 
 
-def _register(
+def _register_minutes(
     session: Session, actor: Actor | None, facts: MinutesFacts, version: MinutesVersion
 ) -> None:
     """Register the attested minutes, and record each decision in its case as signed."""
@@ -230,7 +265,7 @@ def _register(
         session,
         actor=actor,
         case_id=facts.case_id,
-        dated=max(one.attested_on for one in version.attestations),
+        dated=max(attestation.attested_on for attestation in version.attestations),
         content=f"Protokoll {facts.span}, justerat",
         is_public=True,
         file_version_ids=[version.file_version_id],
@@ -240,8 +275,8 @@ def _register(
         # A § that was attested at once is already recorded (rule IMM).
         if clauses[paragraph.number] and paragraph.immediate_version is None:
             record_decision(session, actor, facts, paragraph, version)
-    for case_id in sorted({each.case_id for each in facts.paragraphs if each.case_id}):
-        agenda_services.update_case(session, actor=actor, case_id=case_id)
+    for case_id in sorted({other.case_id for other in facts.paragraphs if other.case_id}):
+        agenda_services.notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
 
 
 def record_decision(
@@ -253,7 +288,7 @@ def record_decision(
 ) -> None:
     """Let an attested § take effect in its case, and queue what it postponed (rule DEC)."""
     text_only = paragraph.stored_draft is None
-    ruling = decide(facts, paragraph).ruling if text_only else paragraph.ruling
+    ruling = compute_decision(facts, paragraph).ruling if text_only else paragraph.ruling
     matter = rulings.find_matter(session, facts.body_id, paragraph.case_id)
     is_pending = matter is not None and matter.stage in {MatterStage.WAITING, MatterStage.ON_AGENDA}
     # A matter that is postponed comes back with its own proposal and papers.
@@ -270,8 +305,8 @@ def record_decision(
             paragraph_label=paragraph.label,
             file_version_id=version.file_version_id,
         )
-        queries.paragraph(session, paragraph.id).record_id = record.id
-        signed = DecisionRecorded(
+        queries.get_paragraph(session, paragraph.id).record_id = record.id
+        event = DecisionRecorded(
             case_id=paragraph.case_id,
             record_id=record.id,
             meeting_on=facts.held_on,
@@ -283,7 +318,7 @@ def record_decision(
             ruling=ruling,
             text_only=text_only,
         )
-        register.decision_recorded(session, actor, signed)
+        register.decision_recorded(session, actor, event)
     if not returns_itself:
         returning.queue_postponed(session, facts, paragraph)
 
@@ -296,7 +331,7 @@ notice_sentence: Hook[[Session, int], str] = Hook()
 """Answers, for a minutes version's id, with a sentence on when it was announced, or nothing."""
 
 
-def extract_data(
+def prepare_extract(
     session: Session, *, actor: Actor | None, meeting: audit_log.HasIdentity, numbers: Sequence[int]
 ) -> tuple[MinutesVersion, Context]:
     """Return the frozen version and the template context for an extract of some §§.
@@ -307,58 +342,74 @@ def extract_data(
     Raises:
         DomainError: ``extract.not_attested``; on ``numbers`` when none or an unknown is chosen.
     """
-    held = agenda_queries.meeting(session, meeting.id)
-    version = _version_of(session, held, numbers)
-    frozen = _as_minutes(version)
+    meeting_row = agenda_queries.get_meeting(session, meeting.id)
+    version = _choose_extract_version(session, meeting_row, numbers)
+    frozen = _frozen_context_with_minutes_heading(version)
     _check_numbers(numbers, [row["tal"] for row in frozen["paragrafer"]])
-    days = [one.attested_on for one in version.signatures if one]
+    signature_days = [attestation.attested_on for attestation in version.signatures if attestation]
     town = organisation.get_association(session).town
-    context = extract_context(
+    context = build_extract_context(
         frozen,
         numbers=sorted(set(numbers)),
         pattern=organisation.get_charter(session).get_paragraph_pattern(
-            held.body_id, held.held_on.year
+            meeting_row.body_id, meeting_row.held_on.year
         ),
-        year=held.held_on.year,
-        attested=days,
+        year=meeting_row.held_on.year,
+        attested=signature_days,
         posted=" ".join(filter(None, notice_sentence(session, version.id))),
-        certified_by=_certifier(actor),
+        certified_by=_get_certifier(actor),
         town_and_day=f"{town} den {format_day(clock.today())}",
     )
-    context["rattelser"] = _notes(session, held, numbers)
+    context["rattelser"] = _list_correction_texts(session, meeting_row, numbers)
     if version.paragraph_id is not None:
-        context["justerat"] = f"Paragrafen justerades omedelbart den {format_day(max(days))}."
+        context["justerat"] = (
+            f"Paragrafen justerades omedelbart den {format_day(max(signature_days))}."
+        )
     return version, context
 
 
-def _notes(session: Session, held: Meeting, numbers: Sequence[int]) -> list[Value]:
+def _list_correction_texts(
+    session: Session, meeting: Meeting, numbers: Sequence[int]
+) -> list[Value]:
     """Return the rättelser of the §§ in one sentence each (rule UNL)."""
-    ids = [row.id for row in queries.paragraphs_of(session, held.id) if row.number in set(numbers)]
-    return [note.text for notes in notes_of(session, ids).values() for note in notes]
+    paragraph_ids = [
+        row.id for row in queries.list_paragraphs(session, meeting.id) if row.number in set(numbers)
+    ]
+    return [
+        note.text
+        for notes in map_notes_by_paragraph(session, paragraph_ids).values()
+        for note in notes
+    ]
 
 
-def extractable(session: Session, meeting: Meeting) -> Sequence[MinutesVersion]:
+def list_extractable_versions(session: Session, meeting: Meeting) -> Sequence[MinutesVersion]:
     """Return the versions that extracts are taken of: the minutes, else the §§ attested at once."""
-    version = queries.current_version(session, meeting.id)
+    version = queries.find_current_version(session, meeting.id)
     if version is not None and meeting.state in ATTESTED:
         return [version]
-    immediate = queries.immediate_versions(session, meeting.id)
-    return [one for one in immediate if not one.waiting]
+    immediate_versions = queries.list_immediate_versions(session, meeting.id)
+    return [
+        immediate_version
+        for immediate_version in immediate_versions
+        if not immediate_version.waiting
+    ]
 
 
-def _version_of(session: Session, held: Meeting, numbers: Sequence[int]) -> MinutesVersion:
-    versions = extractable(session, held)
+def _choose_extract_version(
+    session: Session, meeting: Meeting, numbers: Sequence[int]
+) -> MinutesVersion:
+    versions = list_extractable_versions(session, meeting)
     if not versions:
         raise DomainError("extract.not_attested")
     if versions[0].paragraph_id is None or not numbers:
         return versions[0]
     if len(set(numbers)) > 1:
         raise DomainError("extract.one_immediate", field="numbers")
-    known = {one.paragraph_number: one for one in versions}
-    return known.get(numbers[0], versions[0])
+    versions_by_number = {version.paragraph_number: version for version in versions}
+    return versions_by_number.get(numbers[0], versions[0])
 
 
-def _as_minutes(version: MinutesVersion) -> Mapping[str, Any]:
+def _frozen_context_with_minutes_heading(version: MinutesVersion) -> Mapping[str, Any]:
     """Return the frozen data; that of a § alone with the heading of the minutes it is part of."""
     frozen = version.data
     return {**frozen, "rubrik": frozen.get("protokollets_rubrik", frozen["rubrik"])}
@@ -372,30 +423,30 @@ def make_extract(
     Raises:
         DomainError: as :func:`extract_data`.
     """
-    version, context = extract_data(session, actor=actor, meeting=meeting, numbers=numbers)
-    held = agenda_queries.meeting(session, meeting.id)
+    version, context = prepare_extract(session, actor=actor, meeting=meeting, numbers=numbers)
+    meeting_row = agenda_queries.get_meeting(session, meeting.id)
     span = str(context["paragrafspann"])
     file_version = register.register_document(
         session,
         kinds.PROTOKOLLSUTDRAG,
         context,
         actor=actor,
-        filename=extract_filename(held.day, numbers),
-        case_id=held.case_id,
+        filename=extract_filename(meeting_row.day, numbers),
+        case_id=meeting_row.case_id,
         content=f"Protokollsutdrag {span}",
         is_public=True,
     )
-    made = Extract(
+    extract = Extract(
         minutes_version_id=version.id,
         file_version_id=file_version.id,
         paragraphs=span,
         made_at=clock.now(),
         made_by=actor.name if actor else audit_log.SYSTEM_NAME,
     )
-    session.add(made)
+    session.add(extract)
     sentence = f"gjorde ett protokollsutdrag, {span}"
-    note(session, actor, meeting, "extract", sentence, sha256=file_version.sha256)
-    return made
+    record_audit(session, actor, meeting, "extract", sentence, sha256=file_version.sha256)
+    return extract
 
 
 def render_extract(session: Session, day: date, paragraph: int | None) -> files.RenderedFile:
@@ -405,11 +456,11 @@ def render_extract(session: Session, day: date, paragraph: int | None) -> files.
         DomainError: as :func:`extract_data`.
         NotFound: when there is no meeting that day.
     """
-    meeting = agenda_queries.meeting_on(session, day)
-    versions = extractable(session, meeting)
+    meeting = agenda_queries.get_meeting_on(session, day)
+    versions = list_extractable_versions(session, meeting)
     rows = versions[0].data["paragrafer"] if versions else []
     numbers = [paragraph] if paragraph is not None else [row["tal"] for row in rows]
-    _, context = extract_data(session, actor=None, meeting=meeting, numbers=numbers)
+    _, context = prepare_extract(session, actor=None, meeting=meeting, numbers=numbers)
     rendered = files.render_document(session, kinds.PROTOKOLLSUTDRAG, context)
     return files.RenderedFile(extract_filename(day, numbers), rendered)
 
@@ -421,107 +472,138 @@ def extract_filename(day: date, numbers: Sequence[int]) -> str:
     return f"protokollsutdrag-{days.date_slug(day)}-p{chosen[0]}{last}.docx"
 
 
-def _check_numbers(numbers: Sequence[int], known: Sequence[int]) -> None:
+def _check_numbers(numbers: Sequence[int], valid_numbers: Sequence[int]) -> None:
     if not numbers:
         raise DomainError("extract.no_paragraphs", field="numbers")
     for number in numbers:
-        if number not in known:
+        if number not in valid_numbers:
             raise DomainError("extract.unknown", field="numbers", number=number)
 
 
-def _certifier(actor: Actor | None) -> tuple[str, str]:
+def _get_certifier(actor: Actor | None) -> tuple[str, str]:
     if actor is None:
         return "", ""
-    held = [role for role in Role if role in actor.roles]
-    return actor.name, domain.ROLE_WORDS[held[0]] if held else ""
+    roles = [role for role in Role if role in actor.roles]
+    return actor.name, domain.ROLE_WORDS[roles[0]] if roles else ""
 
 
 def verify_minutes(session: Session) -> list[Verification]:
     """Verify that all frozen versions and signatures are unaltered (rule ATT)."""
-    versions, given = frozen_versions(session), signatures(session)
-    wrong = (*_wrong_versions(session, versions, given), *_without_version(versions))
+    versions, attestations = list_all_versions(session), list_all_attestations(session)
+    version_findings = (
+        *_check_versions(session, versions, attestations),
+        *_check_attested_have_version(versions),
+    )
     return [
-        Verification(f"{len(versions)} låsta protokoll", wrong),
+        Verification(f"{len(versions)} låsta protokoll", version_findings),
         Verification(
-            f"{len(given)} underskrifter", tuple(_wrong_signatures(session, versions, given))
+            f"{len(attestations)} underskrifter",
+            tuple(_check_signatures(session, versions, attestations)),
         ),
     ]
 
 
-def _wrong_versions(
-    session: Session, versions: Sequence[MinutesVersion], given: Sequence[Attestation]
+def _check_versions(
+    session: Session, versions: Sequence[MinutesVersion], attestations: Sequence[Attestation]
 ) -> Iterator[Finding]:
     by_version, by_paragraph = (
-        {row.subject_id: row.details.get("sha256") for row in logged(session, action)}
+        {row.subject_id: row.details.get("sha256") for row in list_audit_entries(session, action)}
         for action in ("minutes.frozen", "minutes.frozen_at_once")
     )
-    for one in versions:
-        place, holds = f"minutes_version {one.id}", one.voided_at is None
-        kind = "Den omedelbart justerade paragrafen" if one.paragraph_id else "Protokollet"
-        what = f"{kind} från {one.meeting.day.isoformat()}, version {one.number},"
-        if one.file_version.sha256 != one.sha256:
-            yield Finding(place, f"{what} avser en annan fil än den som låstes.")
-        in_log = by_version.get(one.id, one.sha256)
-        if one.paragraph_id and holds:  # a voided one may have come by file, without its log
-            in_log = by_paragraph.get(one.paragraph_id, one.sha256)
-        if in_log != one.sha256:
-            yield Finding(place, f"{what} har en annan kontrollsumma än den som loggen har.")
-        if files.describe_file_damage(one.sha256):
-            yield Finding(place, f"{what}: filen är inte längre den som undertecknades.")
-        lacking = len(one.signers) - sum(each.minutes_version_id == one.id for each in given)
-        if holds and not one.paragraph_id and one.meeting.state in ATTESTED and lacking > 0:
-            yield Finding(place, f"{what} är justerat, men {lacking} underskrift saknas.")
+    for version in versions:
+        place, is_current = f"minutes_version {version.id}", version.voided_at is None
+        kind = "Den omedelbart justerade paragrafen" if version.paragraph_id else "Protokollet"
+        subject = f"{kind} från {version.meeting.day.isoformat()}, version {version.number},"
+        if version.file_version.sha256 != version.sha256:
+            yield Finding(place, f"{subject} avser en annan fil än den som låstes.")
+        logged_sha256 = by_version.get(version.id, version.sha256)
+        if (
+            version.paragraph_id and is_current
+        ):  # a voided one may have come by file, without its log
+            logged_sha256 = by_paragraph.get(version.paragraph_id, version.sha256)
+        if logged_sha256 != version.sha256:
+            yield Finding(place, f"{subject} har en annan kontrollsumma än den som loggen har.")
+        if files.describe_file_damage(version.sha256):
+            yield Finding(place, f"{subject}: filen är inte längre den som undertecknades.")
+        missing_count = len(version.signers) - sum(
+            attestation.minutes_version_id == version.id for attestation in attestations
+        )
+        if (
+            is_current
+            and not version.paragraph_id
+            and version.meeting.state in ATTESTED
+            and missing_count > 0
+        ):
+            yield Finding(place, f"{subject} är justerat, men {missing_count} underskrift saknas.")
 
 
-def _without_version(versions: Sequence[MinutesVersion]) -> Iterator[Finding]:
+def _check_attested_have_version(versions: Sequence[MinutesVersion]) -> Iterator[Finding]:
     """Report meetings whose minutes are attested although every version is void (rule UNL)."""
-    whole = [one for one in versions if not one.paragraph_id]
-    held = {one.meeting_id for one in whole if one.voided_at is None}
-    lost = {one.meeting_id: one.meeting for one in whole if one.meeting.state in ATTESTED}
-    for meeting_id in sorted(lost.keys() - held):
-        day = lost[meeting_id].day.isoformat()
+    full_versions = [version for version in versions if not version.paragraph_id]
+    valid_meeting_ids = {
+        version.meeting_id for version in full_versions if version.voided_at is None
+    }
+    attested_meetings = {
+        version.meeting_id: version.meeting
+        for version in full_versions
+        if version.meeting.state in ATTESTED
+    }
+    for meeting_id in sorted(attested_meetings.keys() - valid_meeting_ids):
+        day = attested_meetings[meeting_id].day.isoformat()
         sentence = f"Protokollet från {day} är justerat, men dess version är upphävd."
         yield Finding(f"meeting {meeting_id}", sentence)
 
 
-def _wrong_signatures(
-    session: Session, versions: Sequence[MinutesVersion], given: Sequence[Attestation]
+def _check_signatures(
+    session: Session, versions: Sequence[MinutesVersion], attestations: Sequence[Attestation]
 ) -> Iterator[Finding]:
     """Compare the signatures with their versions, and with what the log says was signed."""
-    in_log = {
+    log_entries = {
         (row.subject_id, row.details.get("person_id"), row.details.get("sha256")): row
-        for row in logged(session, "minutes.attested")
+        for row in list_audit_entries(session, "minutes.attested")
     }
-    by_id = {version.id: version for version in versions}
+    versions_by_id = {version.id: version for version in versions}
     # Imports used to log only their files. Minutes imported as attested were not signed here.
-    came_signed: dict[tuple[int, str], Mapping[str, Any]] = {
+    imported_signed: dict[tuple[int, str], Mapping[str, Any]] = {
         (row.subject_id, sha256): {}
-        for row in logged(session, "minutes.import")
+        for row in list_audit_entries(session, "minutes.import")
         if row.details.get("state") in ATTESTED and "signatures" not in row.details
         for sha256 in row.details.get("sha256", ())
     }
-    for one in (each for each in given if each.minutes_version_id in by_id):
-        version = by_id[one.minutes_version_id]
-        row = in_log.pop((version.meeting_id, one.person_id, one.sha256), None)
-        log = row.details if row else came_signed.get((version.meeting_id, one.sha256))
-        for fault in _faults(version, one, log):
-            yield Finding(f"attestation {one.id}", fault)
-    for row in in_log.values():
+    for attestation in (
+        candidate for candidate in attestations if candidate.minutes_version_id in versions_by_id
+    ):
+        version = versions_by_id[attestation.minutes_version_id]
+        row = log_entries.pop((version.meeting_id, attestation.person_id, attestation.sha256), None)
+        logged_details = (
+            row.details if row else imported_signed.get((version.meeting_id, attestation.sha256))
+        )
+        for fault in _describe_signature_faults(version, attestation, logged_details):
+            yield Finding(f"attestation {attestation.id}", fault)
+    for row in log_entries.values():
         place = f"audit_entry {row.id}"
         yield Finding(place, "Enligt loggen har någon undertecknat, men underskriften finns inte.")
 
 
-def _faults(
-    version: MinutesVersion, one: Attestation, log: Mapping[str, Any] | None
+def _describe_signature_faults(
+    version: MinutesVersion, attestation: Attestation, logged_details: Mapping[str, Any] | None
 ) -> Iterator[str]:
-    name = next((each.name for each in version.signers if each.person_id == one.person_id), "")
-    who = f"{name or 'Någon'}s underskrift på protokollet från {version.meeting.day.isoformat()}"
-    given = {"method": one.method, "attested_on": one.attested_on.isoformat()}
+    name = next(
+        (signer.name for signer in version.signers if signer.person_id == attestation.person_id), ""
+    )
+    subject = (
+        f"{name or 'Någon'}s underskrift på protokollet från {version.meeting.day.isoformat()}"
+    )
+    expected = {"method": attestation.method, "attested_on": attestation.attested_on.isoformat()}
     if not name:
-        yield f"{who}: personen är inte bland dem som ska underteckna."
-    if one.sha256 != version.sha256:
-        yield f"{who} gäller en annan fil än protokollet."
-    if log is None:
-        yield f"{who} finns inte i loggen."
-    elif other := [str(log[key]) for key, value in given.items() if log.get(key, value) != value]:
-        yield f"{who}: loggen säger {', '.join(other)}."
+        yield f"{subject}: personen är inte bland dem som ska underteckna."
+    if attestation.sha256 != version.sha256:
+        yield f"{subject} gäller en annan fil än protokollet."
+    if logged_details is None:
+        yield f"{subject} finns inte i loggen."
+    elif mismatches := [
+        str(logged_details[key])
+        for key, value in expected.items()
+        if logged_details.get(key, value) != value
+    ]:
+        yield f"{subject}: loggen säger {', '.join(mismatches)}."

@@ -14,8 +14,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database.db import or_404
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import attending, terms
-from app.meetings.minutes.domain.facts import MinutesFacts, question_words
-from app.meetings.minutes.domain.presence import Attendee, Change, offered
+from app.meetings.minutes.domain.facts import MinutesFacts, strip_question_prefix
+from app.meetings.minutes.domain.presence import Attendee, Change, list_available_substitutes
 from app.meetings.minutes.domain.terms import Capacity, ChangeKind, RecusalGround, Ruling
 from app.meetings.minutes.models import Attendance, AttendanceChange
 from app.meetings.minutes.services import access
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 _MOVES = frozenset({ChangeKind.ARRIVED, ChangeKind.LEFT})
 _DUTIES = frozenset({ChangeKind.CHAIRING, ChangeKind.WRITING})
-_DOES = {ChangeKind.CHAIRING: "leder", ChangeKind.WRITING: "för protokollet vid"}
+_DUTY_VERBS = {ChangeKind.CHAIRING: "leder", ChangeKind.WRITING: "för protokollet vid"}
 
 
 def add_change(
@@ -54,11 +54,11 @@ def add_change(
         DomainError: on ``to_paragraph``, ``question``, ``kind`` or ``replaces``;
             ``minutes.not_open``.
     """
-    access.writable(session, meeting)
-    row = access.own_attendance(session, meeting, attendance_id)
+    access.require_writable(session, meeting)
+    row = access.get_meeting_attendance(session, meeting, attendance_id)
     if kind is ChangeKind.SERVING:
         _check_service(session, meeting, row, replaces_id, vacant=vacant)
-    made = new_change(
+    change = build_change(
         session,
         meeting,
         kind=kind,
@@ -72,10 +72,10 @@ def add_change(
         question=question,
     )
     if kind in _DUTIES:
-        _check_duty(session, meeting, row, made)
-    row.changes.append(made)
-    _note_change(session, actor, meeting, row, "change_added")
-    return made
+        _check_duty(session, meeting, row, change)
+    row.changes.append(change)
+    _audit_change(session, actor, meeting, row, "change_added")
+    return change
 
 
 def _check_service(
@@ -85,54 +85,56 @@ def _check_service(
         raise DomainError("attendance.only_substitutes", field="kind")
     if vacant:
         return
-    regular = access.own_attendance(session, meeting, replaces_id) if replaces_id else None
+    regular = access.get_meeting_attendance(session, meeting, replaces_id) if replaces_id else None
     if regular is None or regular.capacity not in terms.SEATED:
         raise DomainError("attendance.replaces_whom", field="replaces", name=row.person.name)
 
 
 def _check_duty(
-    session: Session, meeting: Meeting, row: Attendance, made: AttendanceChange
+    session: Session, meeting: Meeting, row: Attendance, new_row: AttendanceChange
 ) -> None:
     """Refuse a duty for an absent or recused person, or one that is already taken (rule ATT)."""
-    if made.kind is ChangeKind.CHAIRING and row.capacity not in terms.BOARD:
+    if new_row.kind is ChangeKind.CHAIRING and row.capacity not in terms.BOARD:
         raise DomainError("minutes.only_board_attests", field="kind")
-    facts = queries.minutes_whole(session, meeting.id)
-    person, change = or_404(facts.attendee(row.id)), placed(facts, made)
-    does = _DOES[made.kind]
-    away = attending.places_away(facts.table, person, change)
-    if away:
-        span = facts.spans(away)
+    facts = queries.load_minutes(session, meeting.id)
+    person, change = or_404(facts.attendee(row.id)), to_change_fact(facts, new_row)
+    verb = _DUTY_VERBS[new_row.kind]
+    away_places = attending.list_places_away(facts.table, person, change)
+    if away_places:
+        span = facts.spans(away_places)
         raise DomainError(
-            "attendance.duty_while_away", field="kind", name=person.name, does=does, span=span
+            "attendance.duty_while_away", field="kind", name=person.name, does=verb, span=span
         )
     for other in facts.attendees:
-        same = [
-            one for one in other.changes if (one.kind, one.question) == (made.kind, made.question)
+        same_duties = [
+            other_change
+            for other_change in other.changes
+            if (other_change.kind, other_change.question) == (new_row.kind, new_row.question)
         ]
-        for one in same:
-            if span := _common(facts, change, [one]):
+        for other_change in same_duties:
+            if span := _format_overlap(facts, change, [other_change]):
                 raise DomainError(
-                    "attendance.duty_taken", field="kind", other=other.name, does=does, span=span
+                    "attendance.duty_taken", field="kind", other=other.name, does=verb, span=span
                 )
 
 
-def _common(facts: MinutesFacts, wanted: Change, others: Sequence[Change]) -> str:
+def _format_overlap(facts: MinutesFacts, change: Change, others: Sequence[Change]) -> str:
     """Return the §§ where an exception overlaps any of the others; empty if none."""
-    places = facts.table.covered(wanted)
+    places = facts.table.places_covered_by(change)
     return facts.spans(
-        at for at in places if any(one.covers(at, wanted.question) for one in others)
+        place for place in places if any(other.covers(place, change.question) for other in others)
     )
 
 
-def placed(facts: MinutesFacts, made: AttendanceChange) -> Change:
+def to_change_fact(facts: MinutesFacts, row: AttendanceChange) -> Change:
     """Convert an unsaved AttendanceChange row to a ``Change`` between two places."""
-    places = {one.id: one.place for one in facts.paragraphs}
-    last = places[made.to_paragraph_id] if made.to_paragraph_id else None
-    first = places[made.from_paragraph_id]
-    return Change(made.kind, first, last, ruling=made.ruling, question=made.question)
+    places = {paragraph.id: paragraph.place for paragraph in facts.paragraphs}
+    last = places[row.to_paragraph_id] if row.to_paragraph_id else None
+    first = places[row.from_paragraph_id]
+    return Change(row.kind, first, last, ruling=row.ruling, question=row.question)
 
 
-def new_change(
+def build_change(
     session: Session,
     meeting: Meeting,
     *,
@@ -148,52 +150,57 @@ def new_change(
         DomainError: ``attendance.span_backwards`` on ``to_paragraph``, ``attendance.question_span``
             on ``question``; NotFound for another meeting's §.
     """
-    first = access.own_paragraph(session, meeting, from_paragraph_id)
+    first = access.get_meeting_paragraph(session, meeting, from_paragraph_id)
     if to_paragraph_id is not None:
-        last = access.own_paragraph(session, meeting, to_paragraph_id)
+        last = access.get_meeting_paragraph(session, meeting, to_paragraph_id)
         if last.position < first.position:
             raise DomainError("attendance.span_backwards", field="to_paragraph")
-    asked = question_words(question)
-    if kind is ChangeKind.ASIDE and not asked:
+    question_text = strip_question_prefix(question)
+    if kind is ChangeKind.ASIDE and not question_text:
         raise DomainError("attendance.question_missing", field="question")
-    if asked and to_paragraph_id != from_paragraph_id:
+    if question_text and to_paragraph_id != from_paragraph_id:
         raise DomainError("attendance.question_span", field="question")
     return AttendanceChange(
         kind=kind,
-        question=_as_before(session, from_paragraph_id, asked),
+        question=_reuse_question_spelling(session, from_paragraph_id, question_text),
         from_paragraph_id=from_paragraph_id,
         to_paragraph_id=to_paragraph_id,
         **values,
     )
 
 
-def _as_before(session: Session, paragraph_id: int, question: str) -> str:
+def _reuse_question_spelling(session: Session, paragraph_id: int, question: str) -> str:
     """Return a §'s question as it was first spelled, so that case does not create another."""
-    known = session.scalars(
+    stored_questions = session.scalars(
         select(AttendanceChange.question)
         .where(AttendanceChange.from_paragraph_id == paragraph_id, AttendanceChange.question != "")
         .order_by(AttendanceChange.id)
     )
-    return next((one for one in known if one.casefold() == question.casefold()), question)
+    return next(
+        (stored for stored in stored_questions if stored.casefold() == question.casefold()),
+        question,
+    )
 
 
 def remove_change(
     session: Session, *, actor: Actor | None, meeting: Meeting, attendance_id: int, change_id: int
 ) -> None:
     """Remove an attendance exception; does nothing if it is already gone."""
-    access.writable(session, meeting)
-    row = access.own_attendance(session, meeting, attendance_id)
-    found = next((change for change in row.changes if change.id == change_id), None)
-    if found is None:
+    access.require_writable(session, meeting)
+    row = access.get_meeting_attendance(session, meeting, attendance_id)
+    change_row = next((change for change in row.changes if change.id == change_id), None)
+    if change_row is None:
         return
-    row.changes.remove(found)
-    _note_change(session, actor, meeting, row, "change_removed")
+    row.changes.remove(change_row)
+    _audit_change(session, actor, meeting, row, "change_removed")
 
 
-def _note_change(
+def _audit_change(
     session: Session, actor: Actor | None, meeting: Meeting, row: Attendance, action: str
 ) -> None:
-    access.note_roster(session, actor, meeting, action, f"ändrade närvaron för {row.person.name}")
+    access.audit_roster_change(
+        session, actor, meeting, action, f"ändrade närvaron för {row.person.name}"
+    )
 
 
 def recuse(
@@ -220,11 +227,11 @@ def recuse(
     Raises:
         DomainError: on ``person``, ``to_paragraph`` or ``substitute``; ``minutes.not_open``.
     """
-    access.writable(session, meeting)
-    row = access.own_attendance(session, meeting, attendance_id)
+    access.require_writable(session, meeting)
+    row = access.get_meeting_attendance(session, meeting, attendance_id)
     if raised_by_id is not None:
-        access.own_attendance(session, meeting, raised_by_id)
-    made = new_change(
+        access.get_meeting_attendance(session, meeting, raised_by_id)
+    recusal = build_change(
         session,
         meeting,
         kind=ChangeKind.RECUSED,
@@ -236,39 +243,42 @@ def recuse(
         ruling=ruling,
         question=question,
     )
-    facts = queries.minutes_whole(session, meeting.id)
-    person, change = or_404(facts.attendee(row.id)), placed(facts, made)
-    _check_once(facts, person, change)
+    facts = queries.load_minutes(session, meeting.id)
+    person, change = or_404(facts.attendee(row.id)), to_change_fact(facts, recusal)
+    _require_no_earlier_recusal(facts, person, change)
     if substitute_id is not None:
-        _let_serve(session, meeting, facts, person, change, substitute_id, made)
-    row.changes.append(made)
-    _note_change(session, actor, meeting, row, "change_added")
-    return made
+        _assign_recusal_substitute(session, meeting, facts, person, change, substitute_id, recusal)
+    row.changes.append(recusal)
+    _audit_change(session, actor, meeting, row, "change_added")
+    return recusal
 
 
-def _check_once(facts: MinutesFacts, person: Attendee, wanted: Change) -> None:
+def _require_no_earlier_recusal(facts: MinutesFacts, person: Attendee, recusal: Change) -> None:
     """Refuse a second matter of recusal about the same person at the same §."""
     earlier = [change for change in person.changes if change.kind is ChangeKind.RECUSED]
-    if span := _common(facts, wanted, earlier):
+    if span := _format_overlap(facts, recusal, earlier):
         raise DomainError("attendance.already_recused", field="person", name=person.name, span=span)
 
 
-def _let_serve(
+def _assign_recusal_substitute(
     session: Session,
     meeting: Meeting,
     facts: MinutesFacts,
     person: Attendee,
     change: Change,
     substitute_id: int,
-    made: AttendanceChange,
+    recusal: AttendanceChange,
 ) -> None:
     """Let a present and free substitute serve in the recused person's seat (SUB)."""
-    substitute = access.own_attendance(session, meeting, substitute_id)
-    regular = _seat_of(facts, person, change)
+    substitute = access.get_meeting_attendance(session, meeting, substitute_id)
+    regular_id = _get_freed_seat_id(facts, person, change)
     table = facts.table
-    for place in facts.table.covered(change):
-        free = [one.id for one in offered(table, place, person, change.question)]
-        if substitute.id == person.id or substitute.id not in free:
+    for place in facts.table.places_covered_by(change):
+        available_ids = [
+            candidate.id
+            for candidate in list_available_substitutes(table, place, person, change.question)
+        ]
+        if substitute.id == person.id or substitute.id not in available_ids:
             raise DomainError(
                 "attendance.substitute_busy",
                 field="substitute",
@@ -276,25 +286,25 @@ def _let_serve(
                 span=facts.span_of(place, place),
             )
     substitute.changes.append(
-        new_change(
+        build_change(
             session,
             meeting,
             kind=ChangeKind.SERVING,
-            from_paragraph_id=made.from_paragraph_id,
-            to_paragraph_id=made.to_paragraph_id,
-            replaces_id=regular,
-            question=made.question,
+            from_paragraph_id=recusal.from_paragraph_id,
+            to_paragraph_id=recusal.to_paragraph_id,
+            replaces_id=regular_id,
+            question=recusal.question,
         )
     )
 
 
-def _seat_of(facts: MinutesFacts, person: Attendee, change: Change) -> int | None:
+def _get_freed_seat_id(facts: MinutesFacts, person: Attendee, change: Change) -> int | None:
     """Return the id of the regular whose seat the recusal frees; None for a vacant seat."""
     if change.takes_out and person.seated:
         return person.id
-    there = facts.table.serving(change.first, change.question)
-    serving = there if change.takes_out else ()
-    service = next((one for one in serving if one.person.id == person.id), None)
+    services = facts.table.serving(change.first, change.question)
+    serving = services if change.takes_out else ()
+    service = next((candidate for candidate in serving if candidate.person.id == person.id), None)
     if service is None:
         code = "attendance.nobody_to_replace" if change.takes_out else "attendance.keeps_seat"
         raise DomainError(code, field="substitute", name=person.name)

@@ -11,7 +11,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes import queries
 from app.meetings.minutes.services import access, freezing
-from app.meetings.minutes.services.session import close_meeting, refuse_ahead
+from app.meetings.minutes.services.session import close_meeting, refuse_future_closing
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -29,16 +29,16 @@ def close_and_freeze(
     without_left_out: bool,
 ) -> None:
     """Close the meeting and freeze its minutes; if either is refused, it stays open."""
-    meeting = access.locked_meeting(session, meeting.id)
-    if queries.current_version(session, meeting.id) is not None:
+    meeting = access.lock_and_refresh_meeting(session, meeting.id)
+    if queries.find_current_version(session, meeting.id) is not None:
         return  # a second click
     # Compared before the closing, which adds its time to the text that was read.
-    facts = queries.minutes_whole(session, meeting.id)
-    if version is not None and version != freezing.fingerprint(session, facts):
+    facts = queries.load_minutes(session, meeting.id)
+    if version is not None and version != freezing.compute_fingerprint(session, facts):
         raise DomainError("freeze.changed")
     close_meeting(session, actor=actor, meeting=meeting, closed_at=closed_at, closed_on=closed_on)
-    refuse_ahead(session, meeting=meeting)
-    freezing.freeze(
+    refuse_future_closing(session, meeting=meeting)
+    freezing.freeze_minutes(
         session,
         actor=actor,
         meeting=meeting,

@@ -16,13 +16,17 @@ from app.kernel.core.actor import Actor
 from app.kernel.database import db
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain.decision import Decision, decide
+from app.meetings.minutes.domain.decision import Decision, compute_decision
 from app.meetings.minutes.domain.drafts import Draft
 from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import ClauseSource, Outcome
 from app.meetings.minutes.models import DecisionClause, Paragraph
-from app.meetings.minutes.services.access import note, open_paragraph, writable
+from app.meetings.minutes.services.access import (
+    get_editable_paragraph,
+    record_audit,
+    require_writable,
+)
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -30,14 +34,14 @@ if TYPE_CHECKING:
 _LARGEST_ID = 2**31 - 1
 
 
-def read_paragraph(session: Session, row: Paragraph) -> tuple[MinutesFacts, ParagraphFacts]:
+def reload_paragraph_facts(session: Session, row: Paragraph) -> tuple[MinutesFacts, ParagraphFacts]:
     """Flush, then load the minutes and return them with this §'s facts."""
     session.flush()
-    facts = queries.minutes_whole(session, row.meeting_id)
+    facts = queries.load_minutes(session, row.meeting_id)
     return facts, facts.by_id(row.id)
 
 
-def open_decision(
+def lock_decision_for_edit(
     session: Session, meeting: Meeting, paragraph_id: int, locked: LockedMinutes | None = None
 ) -> tuple[Paragraph, MinutesFacts, ParagraphFacts]:
     """Lock an editable § until the commit, and return its row, minutes and facts.
@@ -48,13 +52,17 @@ def open_decision(
         DomainError: ``minutes.not_open``, ``immediate.frozen``, ``immediate.attested``.
     """
     if locked and locked.row and locked.row.id == paragraph_id and locked.facts.writable:
-        row = locked.row if locked.is_alone else open_paragraph(session, meeting, paragraph_id)
+        row = (
+            locked.row
+            if locked.is_alone
+            else get_editable_paragraph(session, meeting, paragraph_id)
+        )
         return row, locked.facts, locked.facts.by_id(row.id)
-    writable(session, meeting)
-    row = open_paragraph(session, meeting, paragraph_id)
+    require_writable(session, meeting)
+    row = get_editable_paragraph(session, meeting, paragraph_id)
     session.flush()
     session.refresh(row, with_for_update={"of": Paragraph})
-    return row, *read_paragraph(session, row)
+    return row, *reload_paragraph_facts(session, row)
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,7 +71,7 @@ class LockedMinutes:
 
     facts: MinutesFacts
     row: Paragraph | None  # None when the meeting has no such §
-    is_alone: bool = False  # the facts are those of ``queries.read_alone``
+    is_alone: bool = False  # the facts are those of ``queries.load_single_paragraph``
 
 
 @db.prepared
@@ -83,11 +91,11 @@ def lock_and_read(
     row = None
     if 0 < paragraph_id <= _LARGEST_ID:
         # No joins: after waiting for a lock, PostgreSQL re-reads only the locked row.
-        locking = _lock_paragraph(paragraph_id=paragraph_id, meeting_id=meeting.id)
-        row = db.execute(session, locking).scalar()
-    if alone and row and (facts := queries.read_alone(session, row)):
+        lock_statement = _lock_paragraph(paragraph_id=paragraph_id, meeting_id=meeting.id)
+        row = db.execute(session, lock_statement).scalar()
+    if alone and row and (facts := queries.load_single_paragraph(session, row)):
         return LockedMinutes(facts, row, is_alone=True)
-    return LockedMinutes(queries.minutes_whole(session, meeting.id), row)
+    return LockedMinutes(queries.load_minutes(session, meeting.id), row)
 
 
 def store_decision(
@@ -105,12 +113,12 @@ def store_decision(
     """
     if facts is None:
         session.flush()
-        facts = queries.minutes_whole(session, row.meeting_id)
+        facts = queries.load_minutes(session, row.meeting_id)
     else:
         facts = queries.with_saved_paragraph(facts, row)
     stored = facts.by_id(row.id)
     draft = draft or stored.draft
-    decision = decide(facts, replace(stored, stored_draft=draft))
+    decision = compute_decision(facts, replace(stored, stored_draft=draft))
     if draft.confirmation and draft.confirmation.digest != decision.digest:
         draft = replace(draft, confirmation=None)
     ending = decision.ending
@@ -139,20 +147,20 @@ def write_clauses(row: Paragraph, texts: Sequence[str]) -> None:
     del clauses[len(texts) :]
 
 
-def rewrite_typed(session: Session, row: Paragraph, texts: Sequence[str]) -> None:
+def replace_typed_clauses(session: Session, row: Paragraph, texts: Sequence[str]) -> None:
     """Replace the typed att-satser of a standing § with generated ones."""
-    facts, paragraph = read_paragraph(session, row)
-    decision = decide(facts, paragraph)
+    facts, paragraph = reload_paragraph_facts(session, row)
+    decision = compute_decision(facts, paragraph)
     draft = paragraph.draft.with_typed(
         [(None, text) for text in texts],
-        shown=[clause.key or 0 for clause in decision.typed],
+        shown_keys=[clause.key or 0 for clause in decision.typed],
         additional=decision.replaces_all,
     )
     store_decision(session, row, draft, touches=False)
 
 
-def list_typed(session: Session, row: Paragraph) -> list[str]:
-    return [clause.text for clause in decide(*read_paragraph(session, row)).typed]
+def list_typed_clauses(session: Session, row: Paragraph) -> list[str]:
+    return [clause.text for clause in compute_decision(*reload_paragraph_facts(session, row)).typed]
 
 
 def add_clause(
@@ -169,15 +177,15 @@ def add_clause(
     Raises:
         DomainError: as :func:`open_decision`.
     """
-    row, facts, paragraph = open_decision(session, meeting, paragraph_id)
-    additional = decide(facts, paragraph).replaces_all
+    row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
+    additional = compute_decision(facts, paragraph).replaces_all
     draft = paragraph.draft
-    twin = next(
+    duplicate_key = next(
         (c.key for c in draft.clauses if (c.text, c.source) == (clause, ClauseSource.FREE)), None
     )
-    draft = draft.without_clause(twin).with_clause(clause, source, additional=additional)
+    draft = draft.without_clause(duplicate_key).with_clause(clause, source, additional=additional)
     store_decision(session, row, draft)
-    note(session, actor, row, "saved", f"skrev i paragrafen ”{row.heading}”")
+    record_audit(session, actor, row, "saved", f"skrev i paragrafen ”{row.heading}”")
     return draft.last_key
 
 
@@ -189,10 +197,12 @@ def remove_clause(
     Raises:
         DomainError: as :func:`open_decision`.
     """
-    row, _, paragraph = open_decision(session, meeting, paragraph_id)
+    row, _, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
     removed = [("Att-sats", c.text) for c in paragraph.draft.clauses if c.key == key]
     store_decision(session, row, paragraph.draft.without_clause(key))
-    note(session, actor, row, "saved", f"skrev i paragrafen ”{row.heading}”", replaced=removed)
+    record_audit(
+        session, actor, row, "saved", f"skrev i paragrafen ”{row.heading}”", replaced=removed
+    )
 
 
 def make_ending(
@@ -203,5 +213,5 @@ def make_ending(
         return Ending(outcome, reason=reason.strip())
     if outcome is not Outcome.TABLED or until is None:
         return Ending(outcome)
-    planned = agenda_queries.meeting_that_day(session, body_id=meeting.body_id, day=until)
-    return Ending(outcome, until=until, at_meeting=planned is not None)
+    meeting_id = agenda_queries.find_meeting_id_on_day(session, body_id=meeting.body_id, day=until)
+    return Ending(outcome, until=until, at_meeting=meeting_id is not None)

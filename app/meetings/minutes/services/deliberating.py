@@ -19,11 +19,12 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import editing
 from app.kernel.text.swedish import format_day, format_time, join_words
-from app.meetings.agenda.domain.agenda import moved
+from app.meetings.agenda.domain.agenda import move_in_order
 from app.meetings.minutes import models, queries
 from app.meetings.minutes.domain import acts, ballots, motions, options
 from app.meetings.minutes.domain.drafts import RULING_KEY
 from app.meetings.minutes.domain.facts import (
+    ActFacts,
     ActKind,
     BallotFacts,
     CandidateFacts,
@@ -34,26 +35,30 @@ from app.meetings.minutes.domain.facts import (
     ParagraphFacts,
     PropositionFacts,
     StatementFacts,
-    Thing,
 )
 from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.questions import question_of
 from app.meetings.minutes.domain.terms import BallotKind, Majority, MotionKind
-from app.meetings.minutes.services.access import note, open_paragraph, own_attendance, writable
+from app.meetings.minutes.services.access import (
+    get_editable_paragraph,
+    get_meeting_attendance,
+    record_audit,
+    require_writable,
+)
 from app.meetings.minutes.services.decisions import make_ending, store_decision
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 Row = TypeVar("Row")
-_ROWS: dict[ActKind, type[Any]] = {
+_MODELS: dict[ActKind, type[Any]] = {
     ActKind.MOTION: models.Motion,
     ActKind.PROPOSITION: models.Proposition,
     ActKind.BALLOT: models.Ballot,
     ActKind.DISSENT: models.Dissent,
     ActKind.STATEMENT: models.Statement,
 }
-_NAMES = {
+_ACT_NAMES = {
     ActKind.MOTION: "ett yrkande",
     ActKind.PROPOSITION: "en proposition",
     ActKind.BALLOT: "en omröstning",
@@ -61,7 +66,7 @@ _NAMES = {
     ActKind.STATEMENT: "ett yttrande",
 }
 
-_TEXTS = {  # the text fields shown in an edit conflict
+_CONFLICT_LABELS = {  # the text fields shown in an edit conflict
     ActKind.MOTION: {"text": "Typ av yrkande"},
     ActKind.PROPOSITION: {"asked": "Frågan", "found": "Vad ordföranden fann"},
     ActKind.BALLOT: {"yes_means": "Ja-röst innebär", "no_means": "Nej-röst innebär"},
@@ -87,7 +92,7 @@ class LockedParagraph:
         self,
         session: Session,
         actor: Actor | None,
-        mine: Thing,
+        submitted: ActFacts,
         version: int,
         write: Callable[[Row], None],
     ) -> Row:
@@ -99,84 +104,92 @@ class LockedParagraph:
         Raises:
             EditConflict: when somebody else changed it since ``version``, with both texts.
         """
-        part, theirs = mine.part, self.happened.find(mine.part, mine.id)
-        if theirs is None:
-            last = len(getattr(self.happened, part)) + 1
-            place = {} if part is ActKind.DISSENT else {"position": last}
-            row: Row = _ROWS[part](paragraph_id=self.paragraph.id, **place)
+        part, stored = submitted.part, self.happened.find(submitted.part, submitted.id)
+        if stored is None:
+            next_position = len(getattr(self.happened, part)) + 1
+            position_kwargs = {} if part is ActKind.DISSENT else {"position": next_position}
+            row: Row = _MODELS[part](paragraph_id=self.paragraph.id, **position_kwargs)
         else:
-            row = session.get_one(_ROWS[part], mine.id)
-            if mine == theirs:
+            row = session.get_one(_MODELS[part], submitted.id)
+            if submitted == stored:
                 return row
-            if version != editing.content_version(theirs):
+            if version != editing.content_version(stored):
                 raise EditConflict(
-                    self._both(mine, theirs), version=editing.content_version(theirs)
+                    self._list_conflicts(submitted, stored), version=editing.content_version(stored)
                 )
         write(row)
         session.add(row)
         session.flush()
-        verb, before = ("ändrade", [self._worded(theirs)]) if theirs else ("antecknade", [])
-        self.note(session, actor, f"{part}_saved", f"{verb} {_NAMES[part]}", replaced=before)
+        verb, replaced = ("ändrade", [self._describe(stored)]) if stored else ("antecknade", [])
+        self.note(session, actor, f"{part}_saved", f"{verb} {_ACT_NAMES[part]}", replaced=replaced)
         self._update_decision(session, part)
         return row
 
-    def _both(self, mine: Thing, theirs: Thing) -> list[tuple[str, str, str, str]]:
+    def _list_conflicts(
+        self, submitted: ActFacts, stored: ActFacts
+    ) -> list[tuple[str, str, str, str]]:
         """List the differing texts for an edit conflict, and the full wording if needed."""
         differing = [
-            (name, label, getattr(mine, name), getattr(theirs, name))
-            for name, label in _TEXTS[mine.part].items()
-            if getattr(mine, name) != getattr(theirs, name)
+            (name, label, getattr(submitted, name), getattr(stored, name))
+            for name, label in _CONFLICT_LABELS[submitted.part].items()
+            if getattr(submitted, name) != getattr(stored, name)
         ]
-        if not differing or mine.part in {ActKind.BALLOT, ActKind.PROPOSITION}:
-            differing.append(("", *self._worded(mine), self._worded(theirs)[1]))
+        if not differing or submitted.part in {ActKind.BALLOT, ActKind.PROPOSITION}:
+            differing.append(("", *self._describe(submitted), self._describe(stored)[1]))
         return differing
 
-    def removed(self, session: Session, actor: Actor | None, part: ActKind, row_id: int) -> None:
+    def remove_act(self, session: Session, actor: Actor | None, part: ActKind, row_id: int) -> None:
         """Delete an act's row, and keep its wording in the audit log (rule O4)."""
-        said = self._worded(self.happened.find(part, row_id))
+        wording = self._describe(self.happened.find(part, row_id))
         if part is ActKind.PROPOSITION:
             self.close_gap(session, row_id)
-        session.delete(session.get_one(_ROWS[part], row_id))
+        session.delete(session.get_one(_MODELS[part], row_id))
         session.flush()
-        self.note(session, actor, f"{part}_removed", f"tog bort {_NAMES[part]}", replaced=[said])
+        self.note(
+            session, actor, f"{part}_removed", f"tog bort {_ACT_NAMES[part]}", replaced=[wording]
+        )
         self._update_decision(session, part)
 
     def _update_decision(self, session: Session, part: ActKind) -> None:
         if part in {ActKind.MOTION, ActKind.PROPOSITION, ActKind.BALLOT}:
             store_decision(session, self.paragraph)
 
-    def _worded(self, thing: Thing) -> tuple[str, str]:
-        return acts.ACT_WORDS[thing.part], acts.act_words(self.facts, self.place, thing)
+    def _describe(self, act: ActFacts) -> tuple[str, str]:
+        return acts.ACT_WORDS[act.part], acts.describe_act(self.facts, self.place, act)
 
-    def moved(
+    def move_act(
         self, session: Session, actor: Actor | None, part: ActKind, row_id: int, step: int
     ) -> None:
         """Move an act ``step`` places; does nothing if it is gone or cannot go further.
 
         Propositions and ballots share one order; each other kind has its own.
         """
-        order: list[tuple[ActKind, int]] = [(part, one.id) for one in getattr(self.happened, part)]
+        order: list[tuple[ActKind, int]] = [(part, act.id) for act in getattr(self.happened, part)]
         if part is ActKind.DISSENT or (part, row_id) not in order:
             return
         if part in {ActKind.PROPOSITION, ActKind.BALLOT}:
-            order = [(one.part, one.id) for one in self.happened.in_turn]
-        at = order.index((part, row_id))
-        wanted = [order[place] for place in moved(range(len(order)), at, step)]
-        if wanted == order:
+            order = [(act.part, act.id) for act in self.happened.in_turn]
+        index = order.index((part, row_id))
+        new_order = [order[place] for place in move_in_order(range(len(order)), index, step)]
+        if new_order == order:
             return
-        last = dict.fromkeys(ActKind, 0)
-        for kind, key in wanted:
-            row = session.get_one(_ROWS[kind], key)
-            last[kind] = row.position = last[kind] + 1
+        last_positions = dict.fromkeys(ActKind, 0)
+        for kind, act_id in new_order:
+            row = session.get_one(_MODELS[kind], act_id)
+            last_positions[kind] = row.position = last_positions[kind] + 1
             if kind is ActKind.BALLOT:
-                before = last[ActKind.PROPOSITION]
-                row.put_before = before if before < len(self.happened.propositions) else None
-        self.note(session, actor, f"{part}_moved", f"ändrade ordningen: {_NAMES[part]}")
+                propositions_before = last_positions[ActKind.PROPOSITION]
+                row.put_before = (
+                    propositions_before
+                    if propositions_before < len(self.happened.propositions)
+                    else None
+                )
+        self.note(session, actor, f"{part}_moved", f"ändrade ordningen: {_ACT_NAMES[part]}")
         self._update_decision(session, part)
 
     def close_gap(self, session: Session, proposition_id: int) -> None:
         """Keep the ballots in order when a proposition is removed."""
-        index = [each.id for each in self.happened.propositions].index(proposition_id)
+        index = [proposition.id for proposition in self.happened.propositions].index(proposition_id)
         for ballot in self.happened.ballots:
             if ballot.put_before is not None and ballot.put_before > index:
                 session.get_one(models.Ballot, ballot.id).put_before = ballot.put_before - 1
@@ -185,13 +198,16 @@ class LockedParagraph:
         """Keep ballots ahead of a new proposition, except one on that same question."""
         paragraph, count = self.facts.at(self.place), len(self.happened.propositions)
         is_put = any(
-            question_of(paragraph, each) == question for each in self.happened.propositions
+            question_of(paragraph, proposition) == question
+            for proposition in self.happened.propositions
         )
-        follows = False
+        comes_after = False
         for ballot in self.happened.ballots:
             if ballot.put_before is None:
-                follows = follows or (question_of(paragraph, ballot) == question and not is_put)
-                session.get_one(models.Ballot, ballot.id).put_before = count + follows
+                comes_after = comes_after or (
+                    question_of(paragraph, ballot) == question and not is_put
+                )
+                session.get_one(models.Ballot, ballot.id).put_before = count + comes_after
 
     def turn_of(self, ballot: BallotFacts) -> int | None:
         """Return how many propositions come before a new ballot; None is all of them.
@@ -199,28 +215,28 @@ class LockedParagraph:
         It follows the proposition on its question, and any earlier ballot that has no proposition,
         such as a kontravotering.
         """
-        paragraph, put = self.facts.at(self.place), self.happened.propositions
+        paragraph, propositions = self.facts.at(self.place), self.happened.propositions
         question = question_of(paragraph, ballot)
-        same = [
+        matching_numbers = [
             number
-            for number, each in enumerate(put, start=1)
-            if question and question_of(paragraph, each) == question
+            for number, proposition in enumerate(propositions, start=1)
+            if question and question_of(paragraph, proposition) == question
         ]
-        put_questions = {question_of(paragraph, each) for each in put}
+        put_questions = {question_of(paragraph, proposition) for proposition in propositions}
         earlier = [
-            other.put_before or len(put)
+            other.put_before or len(propositions)
             for other in self.happened.ballots
             if question_of(paragraph, other) not in put_questions
         ]
-        turn = max([*same, *earlier]) if same else len(put)
-        return turn if turn < len(put) else None
+        turn = max([*matching_numbers, *earlier]) if matching_numbers else len(propositions)
+        return turn if turn < len(propositions) else None
 
     def note(
         self, session: Session, actor: Actor | None, action: str, sentence: str, **details: Any
     ) -> None:
         """Write an audit entry about the §."""
-        where = f"{sentence} i ”{self.paragraph.heading}”"
-        note(session, actor, self.paragraph, action, where, **details)
+        full_sentence = f"{sentence} i ”{self.paragraph.heading}”"
+        record_audit(session, actor, self.paragraph, action, full_sentence, **details)
 
 
 def lock_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> LockedParagraph:
@@ -229,54 +245,62 @@ def lock_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> Loc
     Raises:
         DomainError: ``minutes.not_open``; NotFound for another meeting's §.
     """
-    writable(session, meeting)
-    paragraph = open_paragraph(session, meeting, paragraph_id)
+    require_writable(session, meeting)
+    paragraph = get_editable_paragraph(session, meeting, paragraph_id)
     session.flush()
     session.refresh(paragraph, with_for_update={"of": models.Paragraph})
-    _forget(session)
-    facts = queries.minutes_whole(session, meeting.id)
+    _expire_act_rows(session)
+    facts = queries.load_minutes(session, meeting.id)
     return LockedParagraph(facts, facts.by_id(paragraph_id).place, paragraph)
 
 
-def _forget(session: Session) -> None:
+def _expire_act_rows(session: Session) -> None:
     """Expire the act rows loaded before the lock, so that they are read again."""
     session.flush()
     for row in list(session.identity_map.values()):
-        if isinstance(row, tuple(_ROWS.values())):
+        if isinstance(row, tuple(_MODELS.values())):
             session.expire(row)
 
 
-_STRANGER = "Någon utanför närvaron"
+_UNKNOWN_PERSON = "Någon utanför närvaron"
 
 
-def checked_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> BallotFacts:
+def validate_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> BallotFacts:
     """Validate a ballot and return it normalized for storing (rules K1, K10, K12, F14, F15).
 
     Raises:
         DomainError: as :func:`app.meetings.minutes.services.save_ballot` says.
     """
     is_election = ballot.kind is BallotKind.ELECTION
-    kept = _election(ballot) if is_election else _question(facts.at(place), ballot)
-    wrong = [person.name for person in ballots.not_entitled(facts, place, kept)]
-    if wrong:
-        raise DomainError("ballot.not_serving", name=join_words(wrong))
-    _check_strangers(facts, kept)
-    if kept.majority is not Majority.SIMPLE and not facts.charter.qualified_majorities.strip():
+    cleaned = (
+        _clean_election_ballot(ballot)
+        if is_election
+        else _clean_question_ballot(facts.at(place), ballot)
+    )
+    ineligible_names = [
+        person.name for person in ballots.list_ineligible_voters(facts, place, cleaned)
+    ]
+    if ineligible_names:
+        raise DomainError("ballot.not_serving", name=join_words(ineligible_names))
+    _require_voters_on_roster(facts, cleaned)
+    if cleaned.majority is not Majority.SIMPLE and not facts.charter.qualified_majorities.strip():
         raise DomainError("ballot.majority_not_in_charter", field="majority")  # rule F15
-    if ballots.too_many(facts, place, kept):
-        raise DomainError("ballot.too_many", number=ballots.voters(facts, place, kept))
-    if ballots.chair_abstains_at_tie(facts, place, kept):
+    if ballots.has_too_many_votes(facts, place, cleaned):
+        raise DomainError("ballot.too_many", number=ballots.count_voters(facts, place, cleaned))
+    if ballots.chair_abstains_at_tie(facts, place, cleaned):
         raise DomainError("ballot.chair_abstains")  # rule K1
-    return _decided(facts, place, kept)
+    return _clean_tie_breakers(facts, place, cleaned)
 
 
-def _check_strangers(facts: MinutesFacts, ballot: BallotFacts) -> None:
+def _require_voters_on_roster(facts: MinutesFacts, ballot: BallotFacts) -> None:
     """Refuse votes by people of another meeting."""
-    if not {key for key, _ in ballot.votes} <= {person.id for person in facts.attendees}:
-        raise DomainError("ballot.not_serving", name=_STRANGER)
+    if not {attendee_id for attendee_id, _ in ballot.votes} <= {
+        person.id for person in facts.attendees
+    }:
+        raise DomainError("ballot.not_serving", name=_UNKNOWN_PERSON)
 
 
-def _question(paragraph: ParagraphFacts, ballot: BallotFacts) -> BallotFacts:
+def _clean_question_ballot(paragraph: ParagraphFacts, ballot: BallotFacts) -> BallotFacts:
     question = question_of(paragraph, ballot)
     if question is None:
         raise DomainError("question.unknown", field="sides")
@@ -284,17 +308,19 @@ def _question(paragraph: ParagraphFacts, ballot: BallotFacts) -> BallotFacts:
     for name, text in (("yes_means", yes), ("no_means", no)):
         if not text and question == options.POINT_OF_ORDER:
             raise DomainError("ballot.meaning_missing", field=name)
-    kept = replace(ballot, yes_means=yes, no_means=no, candidates=(), lot_fell_on="")
+    cleaned = replace(ballot, yes_means=yes, no_means=no, candidates=(), lot_fell_on="")
     if ballot.secret:
-        return replace(kept, votes=())
+        return replace(cleaned, votes=())
     votes = tuple(sorted(dict(ballot.votes).items()))
-    return replace(kept, votes=votes, yes_count=None, no_count=None, abstain_count=None)
+    return replace(cleaned, votes=votes, yes_count=None, no_count=None, abstain_count=None)
 
 
-def _election(ballot: BallotFacts) -> BallotFacts:
-    named = [CandidateFacts(one.name.strip(), one.votes) for one in ballot.candidates]
-    candidates = tuple(one for one in named if one.name)
-    names = {one.name.casefold() for one in candidates}
+def _clean_election_ballot(ballot: BallotFacts) -> BallotFacts:
+    stripped = [
+        CandidateFacts(candidate.name.strip(), candidate.votes) for candidate in ballot.candidates
+    ]
+    candidates = tuple(candidate for candidate in stripped if candidate.name)
+    names = {candidate.name.casefold() for candidate in candidates}
     if len(names) < len(candidates):
         raise DomainError("ballot.candidate_twice", field="candidates")
     if not candidates:
@@ -316,20 +342,20 @@ def _election(ballot: BallotFacts) -> BallotFacts:
     )
 
 
-def _decided(facts: MinutesFacts, place: int, ballot: BallotFacts) -> BallotFacts:
+def _clean_tie_breakers(facts: MinutesFacts, place: int, ballot: BallotFacts) -> BallotFacts:
     """Keep a casting vote and a lot only where the votes are equal (rule F14)."""
-    found = ballots.result(facts, place, ballot)
-    if not found.tie:
+    outcome = ballots.compute_result(facts, place, ballot)
+    if not outcome.tie:
         return replace(ballot, casting=None, lot_fell_on="")
-    if ballot.lot_fell_on and ballot.lot_fell_on not in found.tied:
-        raise DomainError("ballot.lot_outside", field="lot_fell_on", names=join_words(found.tied))
+    if ballot.lot_fell_on and ballot.lot_fell_on not in outcome.tied:
+        raise DomainError("ballot.lot_outside", field="lot_fell_on", names=join_words(outcome.tied))
     return ballot
 
 
 _LEADING_ATT = re.compile(r"^att\s+", re.IGNORECASE)
 
 
-def _phrase(text: str) -> str:
+def _strip_att_and_period(text: str) -> str:
     """Strip a leading "att" and a final full stop, for use in the middle of a sentence."""
     return _LEADING_ATT.sub("", text.strip()).rstrip(".").strip()
 
@@ -353,26 +379,33 @@ def save_motion(
             ``motion.text_missing`` on ``text``; on ``parts``, ``target`` or ``until``;
             ``minutes.not_open``.
     """
-    at = lock_paragraph(session, meeting, paragraph_id)
-    mine = _tidy_motion(at.facts.at(at.place), motion)
-    _check_motion(at.facts, at.place, mine)
-    if mine.ending:
-        chosen = mine.ending
-        if chosen.until is not None and chosen.until <= meeting.held_on:
+    locked = lock_paragraph(session, meeting, paragraph_id)
+    cleaned = _tidy_motion(locked.facts.at(locked.place), motion)
+    _check_motion(locked.facts, locked.place, cleaned)
+    if cleaned.ending:
+        requested_ending = cleaned.ending
+        if requested_ending.until is not None and requested_ending.until <= meeting.held_on:
             raise DomainError("outcome.day_passed", field="until", day=format_day(meeting.held_on))
         ending = make_ending(
-            session, meeting, motions.POSTPONING[mine.kind], chosen.reason, chosen.until
+            session,
+            meeting,
+            motions.POSTPONING[cleaned.kind],
+            requested_ending.reason,
+            requested_ending.until,
         )
-        mine = replace(mine, ending=ending if ending.reason or ending.until else None)
+        cleaned = replace(cleaned, ending=ending if ending.reason or ending.until else None)
 
     def write(row: models.Motion) -> None:
-        row.kind, row.text, row.withdrawn = mine.kind, mine.text, mine.withdrawn
-        row.part_keys, row.target_id = list(mine.keys) or None, mine.target_id
-        row.ruling = ruling_to_json(mine.ruling)
-        row.ending = mine.ending.to_json() if mine.ending else None
-        row.movers = [own_attendance(session, meeting, key) for key in mine.movers]
+        row.kind, row.text, row.withdrawn = cleaned.kind, cleaned.text, cleaned.withdrawn
+        row.part_keys, row.target_id = list(cleaned.keys) or None, cleaned.target_id
+        row.ruling = ruling_to_json(cleaned.ruling)
+        row.ending = cleaned.ending.to_json() if cleaned.ending else None
+        row.movers = [
+            get_meeting_attendance(session, meeting, attendance_id)
+            for attendance_id in cleaned.movers
+        ]
 
-    return at.save(session, actor, mine, version, write)
+    return locked.save(session, actor, cleaned, version, write)
 
 
 def _tidy_motion(paragraph: ParagraphFacts, motion: MotionFacts) -> MotionFacts:
@@ -389,8 +422,8 @@ def _tidy_motion(paragraph: ParagraphFacts, motion: MotionFacts) -> MotionFacts:
     if kind is MotionKind.AMENDMENT and not keys and len(parts) > 1 and not motion.withdrawn:
         raise DomainError("motion.parts_missing", field="parts")
     keys = paragraph.draft.narrow(keys)
-    others = {other.id for other in paragraph.deliberation.motions if other.id != motion.id}
-    if target_id not in {None, *others}:
+    other_ids = {other.id for other in paragraph.deliberation.motions if other.id != motion.id}
+    if target_id not in {None, *other_ids}:
         raise DomainError("motion.target_gone", field="target")
     replaces_ruling = kind is MotionKind.AMENDMENT and motions.overlap(keys, [RULING_KEY])
     needs_ruling = RULING_KEY in parts and (
@@ -401,7 +434,7 @@ def _tidy_motion(paragraph: ParagraphFacts, motion: MotionFacts) -> MotionFacts:
         raise DomainError("motion.ruling_missing", field="ruling_verdict")
     return replace(
         motion,
-        text=_phrase(motion.text),
+        text=_strip_att_and_period(motion.text),
         movers=tuple(sorted(set(motion.movers))),
         keys=keys,
         target_id=target_id,
@@ -416,18 +449,28 @@ def _check_motion(facts: MinutesFacts, place: int, motion: MotionFacts) -> None:
     if motion.kind in motions.NEEDS_TEXT and not (motion.text or motion.ruling):
         raise DomainError("motion.text_missing", field="text")
     if not motion.withdrawn:
-        may = motions.may_move(facts.table, place)
-        _refuse_outsiders("motion.mover_not_serving", "movers", facts, motion.movers, may)
+        possible_movers = motions.list_possible_movers(facts.table, place)
+        _require_eligible(
+            "motion.mover_not_serving", "movers", facts, motion.movers, possible_movers
+        )
 
 
-def _refuse_outsiders(
-    code: str, field: str, facts: MinutesFacts, wanted: Iterable[int], may: Iterable[Attendee]
+def _require_eligible(
+    code: str,
+    field: str,
+    facts: MinutesFacts,
+    attendee_ids: Iterable[int],
+    eligible: Iterable[Attendee],
 ) -> None:
     """Raise a DomainError naming any of the attendees who are not eligible."""
-    allowed = {person.id for person in may}
-    wrong = [key for key in wanted if key not in allowed]
-    if wrong:
-        raise DomainError(code, field=field, name=join_words(facts.names(wrong)) or _STRANGER)
+    eligible_ids = {person.id for person in eligible}
+    ineligible_ids = [
+        attendee_id for attendee_id in attendee_ids if attendee_id not in eligible_ids
+    ]
+    if ineligible_ids:
+        raise DomainError(
+            code, field=field, name=join_words(facts.names(ineligible_ids)) or _UNKNOWN_PERSON
+        )
 
 
 def save_proposition(
@@ -449,25 +492,34 @@ def save_proposition(
         DomainError: ``proposition.asked_missing`` on ``asked``, ``proposition.found_missing`` on
             ``found``, ``question.unknown`` on ``finding``; ``minutes.not_open``.
     """
-    at = lock_paragraph(session, meeting, paragraph_id)
-    asked, found = proposition.asked.strip().rstrip("."), _phrase(proposition.found)
-    question = question_of(at.facts.at(at.place), proposition)
+    locked = lock_paragraph(session, meeting, paragraph_id)
+    question_text, finding_text = (
+        proposition.asked.strip().rstrip("."),
+        _strip_att_and_period(proposition.found),
+    )
+    question = question_of(locked.facts.at(locked.place), proposition)
     if question is None or proposition.winner is None or proposition.loser is None:
         raise DomainError("question.unknown", field="finding")
     winner, loser = proposition.winner, proposition.loser
-    if not asked and question == options.POINT_OF_ORDER:
+    if not question_text and question == options.POINT_OF_ORDER:
         raise DomainError("proposition.asked_missing", field="asked")
-    if not found and question == options.POINT_OF_ORDER:
+    if not finding_text and question == options.POINT_OF_ORDER:
         raise DomainError("proposition.found_missing", field="found")
 
     def write(row: models.Proposition) -> None:
-        if at.happened.find(proposition.part, proposition.id) is None:
-            at.make_room(session, question)
-        row.asked, row.found = asked, found
+        if locked.happened.find(proposition.part, proposition.id) is None:
+            locked.make_room(session, question)
+        row.asked, row.found = question_text, finding_text
         row.winner_kind, row.winner_motion_id = winner.kind, winner.motion_id
         row.loser_kind, row.loser_motion_id = loser.kind, loser.motion_id
 
-    return at.save(session, actor, replace(proposition, asked=asked, found=found), version, write)
+    return locked.save(
+        session,
+        actor,
+        replace(proposition, asked=question_text, found=finding_text),
+        version,
+        write,
+    )
 
 
 def save_ballot(
@@ -492,43 +544,46 @@ def save_ballot(
             ``ballot.lot_outside``, ``ballot.majority_not_in_charter`` on ``majority`` (rule F15);
             ``minutes.not_open``.
     """
-    at = lock_paragraph(session, meeting, paragraph_id)
-    mine = checked_ballot(at.facts, at.place, ballot)
+    locked = lock_paragraph(session, meeting, paragraph_id)
+    cleaned = validate_ballot(locked.facts, locked.place, ballot)
 
     def write(row: models.Ballot) -> None:
-        if at.happened.find(mine.part, mine.id) is None:
-            row.put_before = at.turn_of(mine)
-        apart = {"id", "put_before", "votes", "candidates", "yes", "no"}
-        for name in set(mine.__match_args__) - apart:
-            setattr(row, name, getattr(mine, name))
-        row.yes_kind, row.yes_motion_id = astuple(mine.yes) if mine.yes else (None, None)
-        row.no_kind, row.no_motion_id = astuple(mine.no) if mine.no else (None, None)
-        _write_votes(row, mine)
-        _write_candidates(session, row, mine)
+        if locked.happened.find(cleaned.part, cleaned.id) is None:
+            row.put_before = locked.turn_of(cleaned)
+        special_fields = {"id", "put_before", "votes", "candidates", "yes", "no"}
+        for name in set(cleaned.__match_args__) - special_fields:
+            setattr(row, name, getattr(cleaned, name))
+        row.yes_kind, row.yes_motion_id = astuple(cleaned.yes) if cleaned.yes else (None, None)
+        row.no_kind, row.no_motion_id = astuple(cleaned.no) if cleaned.no else (None, None)
+        _write_votes(row, cleaned)
+        _write_candidates(session, row, cleaned)
 
-    return at.save(session, actor, mine, version, write)
+    return locked.save(session, actor, cleaned, version, write)
 
 
 def _write_votes(row: models.Ballot, ballot: BallotFacts) -> None:
     """Replace a ballot's votes, reusing rows so that each voter has exactly one."""
-    wanted = dict(ballot.votes)
+    choices_by_id = dict(ballot.votes)
     for vote in list(row.votes):
-        if vote.attendance_id in wanted:
-            vote.choice = wanted.pop(vote.attendance_id)
+        if vote.attendance_id in choices_by_id:
+            vote.choice = choices_by_id.pop(vote.attendance_id)
         else:
             row.votes.remove(vote)
-    row.votes += [models.Vote(attendance_id=key, choice=choice) for key, choice in wanted.items()]
+    row.votes += [
+        models.Vote(attendance_id=attendance_id, choice=choice)
+        for attendance_id, choice in choices_by_id.items()
+    ]
 
 
 def _write_candidates(session: Session, row: models.Ballot, ballot: BallotFacts) -> None:
-    wanted = [(one.name, one.votes) for one in ballot.candidates]
-    if wanted == [(one.name, one.votes) for one in row.candidates]:
+    new_candidates = [(candidate.name, candidate.votes) for candidate in ballot.candidates]
+    if new_candidates == [(candidate.name, candidate.votes) for candidate in row.candidates]:
         return
     row.candidates = []
     session.flush()  # positions are unique: the old ones go first
     row.candidates = [
         models.Candidate(position=position, name=name, votes=votes)
-        for position, (name, votes) in enumerate(wanted, start=1)
+        for position, (name, votes) in enumerate(new_candidates, start=1)
     ]
 
 
@@ -546,31 +601,31 @@ def set_not_taking_part(
         DomainError: ``deliberating.not_serving``, ``deliberating.has_voted`` or
             ``deliberating.has_dissented`` on ``people``; ``minutes.not_open``.
     """
-    at = lock_paragraph(session, meeting, paragraph_id)
-    wanted = set(attendance_ids)
-    happened = at.happened
-    if wanted == set(happened.not_taking_part):
+    locked = lock_paragraph(session, meeting, paragraph_id)
+    marked_ids = set(attendance_ids)
+    deliberation = locked.happened
+    if marked_ids == set(deliberation.not_taking_part):
         return
-    new = wanted - set(happened.not_taking_part)
-    serving = at.facts.table.servers(at.place, "")
-    _refuse_outsiders("deliberating.not_serving", "people", at.facts, new, serving)
-    voted = {key for ballot in happened.ballots for key, _ in ballot.votes}
-    dissented = {dissent.attendee_id for dissent in happened.dissents}
-    _refuse_those_in("deliberating.has_voted", at.facts, wanted & voted)
-    _refuse_those_in("deliberating.has_dissented", at.facts, wanted & dissented)
+    added_ids = marked_ids - set(deliberation.not_taking_part)
+    serving = locked.facts.table.servers(locked.place, "")
+    _require_eligible("deliberating.not_serving", "people", locked.facts, added_ids, serving)
+    voter_ids = {attendee_id for ballot in deliberation.ballots for attendee_id, _ in ballot.votes}
+    dissenter_ids = {dissent.attendee_id for dissent in deliberation.dissents}
+    _refuse_if_any("deliberating.has_voted", locked.facts, marked_ids & voter_ids)
+    _refuse_if_any("deliberating.has_dissented", locked.facts, marked_ids & dissenter_ids)
     session.execute(
         delete(models.NonParticipation).where(models.NonParticipation.paragraph_id == paragraph_id)
     )
     session.expire_all()
     session.add_all(
-        models.NonParticipation(paragraph_id=paragraph_id, attendance_id=key)
-        for key in sorted(wanted)
+        models.NonParticipation(paragraph_id=paragraph_id, attendance_id=attendee_id)
+        for attendee_id in sorted(marked_ids)
     )
-    at.note(session, actor, "not_taking_part", "ändrade vilka som inte deltar i beslutet")
+    locked.note(session, actor, "not_taking_part", "ändrade vilka som inte deltar i beslutet")
 
 
-def _refuse_those_in(code: str, facts: MinutesFacts, wrong: set[int]) -> None:
-    if names := facts.names(wrong):
+def _refuse_if_any(code: str, facts: MinutesFacts, attendee_ids: set[int]) -> None:
+    if names := facts.names(attendee_ids):
         raise DomainError(code, field="people", name=join_words(names))
 
 
@@ -593,30 +648,36 @@ def save_dissent(
         DomainError: ``dissent.not_taking_part`` or ``dissent.twice`` on ``person``,
             ``dissent.late`` on ``notified_at``; ``minutes.not_open``.
     """
-    at = lock_paragraph(session, meeting, paragraph_id)
-    mine = replace(dissent, motivation=dissent.motivation.strip())
-    _check_dissent(at, mine)
+    locked = lock_paragraph(session, meeting, paragraph_id)
+    cleaned = replace(dissent, motivation=dissent.motivation.strip())
+    _check_dissent(locked, cleaned)
 
     def write(row: models.Dissent) -> None:
-        row.attendance_id, row.motion_id = mine.attendee_id, mine.motion_id
-        row.notified_at, row.motivation = mine.notified_at, mine.motivation
+        row.attendance_id, row.motion_id = cleaned.attendee_id, cleaned.motion_id
+        row.notified_at, row.motivation = cleaned.notified_at, cleaned.motivation
 
-    return at.save(session, actor, mine, version, write)
+    return locked.save(session, actor, cleaned, version, write)
 
 
-def _check_dissent(at: LockedParagraph, dissent: DissentFacts) -> None:
-    facts, happened = at.facts, at.happened
-    may = acts.may_dissent(facts, at.place)
-    _refuse_outsiders("dissent.not_taking_part", "person", facts, [dissent.attendee_id], may)
-    others = [one.attendee_id for one in happened.dissents if one.id != dissent.id]
-    if dissent.attendee_id in others:
+def _check_dissent(locked: LockedParagraph, dissent: DissentFacts) -> None:
+    facts, deliberation = locked.facts, locked.happened
+    possible_dissenters = acts.list_possible_dissenters(facts, locked.place)
+    _require_eligible(
+        "dissent.not_taking_part", "person", facts, [dissent.attendee_id], possible_dissenters
+    )
+    other_dissenter_ids = [
+        other_dissent.attendee_id
+        for other_dissent in deliberation.dissents
+        if other_dissent.id != dissent.id
+    ]
+    if dissent.attendee_id in other_dissenter_ids:
         raise DomainError("dissent.twice", field="person")
-    if not acts.in_time(facts, dissent.notified_at):
-        when = f"från kl. {format_time(facts.opened_at or facts.starts_at)}"
+    if not acts.is_dissent_in_time(facts, dissent.notified_at):
+        hours_text = f"från kl. {format_time(facts.opened_at or facts.starts_at)}"
         if facts.closed_at:
-            when = f"{when.removeprefix('från ')}–{format_time(facts.closed_at)}"
-        raise DomainError("dissent.late", field="notified_at", when=when)
-    if dissent.motion_id not in {None, *(one.id for one in happened.motions)}:
+            hours_text = f"{hours_text.removeprefix('från ')}–{format_time(facts.closed_at)}"
+        raise DomainError("dissent.late", field="notified_at", when=hours_text)
+    if dissent.motion_id not in {None, *(motion.id for motion in deliberation.motions)}:
         raise DomainError("dissent.motion_gone", field="motion")
 
 
@@ -635,17 +696,17 @@ def save_statement(
         EditConflict: when somebody else changed it since ``version``.
         DomainError: ``statement.text_missing`` on ``text``; ``minutes.not_open``.
     """
-    at = lock_paragraph(session, meeting, paragraph_id)
-    mine = replace(statement, text=statement.text.strip())
-    if not mine.text:
+    locked = lock_paragraph(session, meeting, paragraph_id)
+    cleaned = replace(statement, text=statement.text.strip())
+    if not cleaned.text:
         raise DomainError("statement.text_missing", field="text")
-    if mine.attendee_id is not None:
-        own_attendance(session, meeting, mine.attendee_id)
+    if cleaned.attendee_id is not None:
+        get_meeting_attendance(session, meeting, cleaned.attendee_id)
 
     def write(row: models.Statement) -> None:
-        row.kind, row.text, row.attendance_id = mine.kind, mine.text, mine.attendee_id
+        row.kind, row.text, row.attendance_id = cleaned.kind, cleaned.text, cleaned.attendee_id
 
-    return at.save(session, actor, mine, version, write)
+    return locked.save(session, actor, cleaned, version, write)
 
 
 def remove_from_paragraph(
@@ -665,21 +726,25 @@ def remove_from_paragraph(
     Raises:
         DomainError: ``motion.in_question``.
     """
-    at = lock_paragraph(session, meeting, paragraph_id)
-    if at.happened.find(part, row_id) is None:
+    locked = lock_paragraph(session, meeting, paragraph_id)
+    if locked.happened.find(part, row_id) is None:
         return
     if part is ActKind.MOTION:
-        if row_id in _referenced_motions(at.happened):
+        if row_id in _referenced_motions(locked.happened):
             raise DomainError("motion.in_question")
-        speaks_for = models.Dissent.motion_id == row_id
-        session.execute(update(models.Dissent).where(speaks_for).values(motion_id=None))
-    at.removed(session, actor, part, row_id)
+        favours_motion = models.Dissent.motion_id == row_id
+        session.execute(update(models.Dissent).where(favours_motion).values(motion_id=None))
+    locked.remove_act(session, actor, part, row_id)
 
 
-def _referenced_motions(happened: Deliberation) -> set[int | None]:
-    sides = [side for each in happened.propositions for side in (each.winner, each.loser)]
-    sides += [side for ballot in happened.ballots for side in (ballot.yes, ballot.no)]
-    targets = {motion.target_id for motion in happened.motions}
+def _referenced_motions(deliberation: Deliberation) -> set[int | None]:
+    sides = [
+        side
+        for proposition in deliberation.propositions
+        for side in (proposition.winner, proposition.loser)
+    ]
+    sides += [side for ballot in deliberation.ballots for side in (ballot.yes, ballot.no)]
+    targets = {motion.target_id for motion in deliberation.motions}
     return targets | {side.motion_id for side in sides if side}
 
 
@@ -694,5 +759,5 @@ def move_in_paragraph(
     step: int,
 ) -> None:
     """Move a motion, question, ballot or statement ``step`` places, as far as it goes."""
-    at = lock_paragraph(session, meeting, paragraph_id)
-    at.moved(session, actor, part, row_id, step)
+    locked = lock_paragraph(session, meeting, paragraph_id)
+    locked.move_act(session, actor, part, row_id, step)

@@ -29,39 +29,43 @@ from app.meetings.agenda.domain import MeetingEvent, MeetingState
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import attending, freezing
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.meetings.minutes.domain.freezing import AttestedMinutes, SignerFacts, signers
+from app.meetings.minutes.domain.freezing import AttestedMinutes, SignerFacts, list_signers
 from app.meetings.minutes.domain.immediate import (
-    immediate_data,
+    build_immediate_context,
+    check_immediate_paragraphs,
     immediate_problems,
-    signers_at,
-    whole_problems,
+    list_paragraph_signers,
 )
-from app.meetings.minutes.domain.terms import Problem, counter_name, label, series_of
+from app.meetings.minutes.domain.terms import Problem, counter_name, format_label, series_of
 from app.meetings.minutes.models import MinutesVersion, Paragraph, Signer
 from app.meetings.minutes.queries import writing
-from app.meetings.minutes.queries.frozen import items_left_out, unnumbered, versions
+from app.meetings.minutes.queries.frozen import (
+    list_items_left_out,
+    list_unnumbered_paragraphs,
+    list_versions,
+)
 from app.meetings.minutes.services import access, attestation, rulings
-from app.meetings.minutes.services.decisions import open_decision, store_decision
+from app.meetings.minutes.services.decisions import lock_decision_for_edit, store_decision
 from app.meetings.review import notifications as review_notifications
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 
-def missing(
+def list_freezing_problems(
     session: Session, facts: MinutesFacts, only: Sequence[ParagraphFacts] | None = None
 ) -> list[Problem]:
     """Return all problems to fix or consider before the minutes are frozen (rule K6).
 
     The checks that ask other packages can be limited to ``only`` some §§.
     """
-    left_out = items_left_out(session, facts.meeting_id)
-    immediate = whole_problems(facts, access.differing(session, facts))
+    left_out = list_items_left_out(session, facts.meeting_id)
+    immediate = check_immediate_paragraphs(facts, access.map_immediate_differences(session, facts))
     effects = _effect_problems(session, facts, facts.paragraphs if only is None else only)
     return [*freezing.freezing_problems(facts, left_out), *effects, *immediate]
 
 
-def missing_immediately(
+def list_immediate_problems(
     session: Session, facts: MinutesFacts, paragraph: ParagraphFacts
 ) -> list[Problem]:
     """Return what is missing before one § can be frozen by itself (rule IMM)."""
@@ -72,49 +76,51 @@ def _effect_problems(
     session: Session, facts: MinutesFacts, paragraphs: Sequence[ParagraphFacts]
 ) -> list[Problem]:
     """List problems where a §'s effect on its matter may differ from its text (rule DEC)."""
-    places = {each.place for each in paragraphs if each.immediate_version is None}
-    others = (problem for answer in access.lock_checks(session, facts) for problem in answer)
+    places = {paragraph.place for paragraph in paragraphs if paragraph.immediate_version is None}
+    hook_findings = (
+        problem for hook_problems in access.lock_checks(session, facts) for problem in hook_problems
+    )
     return [
         *(
             problem
-            for each in paragraphs
-            for problem in rulings.list_problems(session, facts, each)
+            for paragraph in paragraphs
+            for problem in rulings.list_ruling_problems(session, facts, paragraph)
         ),
-        *(problem for problem in others if problem.position in places),
+        *(problem for problem in hook_findings if problem.position in places),
     ]
 
 
-def to_freeze_first(session: Session, facts: MinutesFacts) -> list[Problem]:
+def warn_of_earlier_meetings(session: Session, facts: MinutesFacts) -> list[Problem]:
     """Return warnings about unfinished earlier meetings, unless all §§ here are numbered."""
-    if all(one.numbered for one in facts.paragraphs):
+    if all(paragraph.numbered for paragraph in facts.paragraphs):
         return []
-    earlier = writing.unfinished_before(session, facts.body_id, facts.held_on, facts.starts_at)
-    return freezing.out_of_order(earlier)
+    earlier = writing.list_unfinished_before(session, facts.body_id, facts.held_on, facts.starts_at)
+    return freezing.check_earlier_meetings(earlier)
 
 
-def without_seat(session: Session, facts: MinutesFacts) -> list[Problem]:
+def warn_of_unseated(session: Session, facts: MinutesFacts) -> list[Problem]:
     """Return warnings for attendees whose seat has been ended since the opening (rule F11)."""
     seats = organisation.list_seats_on(session, body_id=facts.body_id, day=facts.held_on)
-    return list(attending.unseated(facts, {seat.person_id for seat in seats}))
+    return list(attending.check_unseated_attendees(facts, {seat.person_id for seat in seats}))
 
 
-def fingerprint(session: Session, facts: MinutesFacts) -> str:
+def compute_fingerprint(session: Session, facts: MinutesFacts) -> str:
     """Return the fingerprint of the whole minutes, as they would be frozen now."""
-    return fingerprint_of(access.whole_context(session, facts))
+    return hash_context(access.build_current_context(session, facts))
 
 
-def fingerprint_of(context: Mapping[str, Any]) -> str:
+def hash_context(context: Mapping[str, Any]) -> str:
     """Hash a document's context, so that nobody freezes a text that they have not read."""
     return hashlib.sha256(json.dumps(context, sort_keys=True).encode()).hexdigest()
 
 
-def not_in_word(session: Session, facts: MinutesFacts) -> list[str]:
+def list_texts_missing_from_word(session: Session, facts: MinutesFacts) -> list[str]:
     """Return the texts of the §§ that the Word template leaves out of the signed document."""
-    context = access.whole_context(session, facts)
+    context = access.build_current_context(session, facts)
     return files.list_omitted_texts(session, PROTOKOLL, context, among=context["paragrafer"])
 
 
-def freeze(
+def freeze_minutes(
     session: Session,
     *,
     actor: Actor | None,
@@ -134,69 +140,81 @@ def freeze(
         DomainError: ``freeze.incomplete`` with every reason (rule K6), ``freeze.changed``,
             ``freeze.not_drafting``, ``freeze.unsaved`` with the names, ``freeze.left_out``.
     """
-    held = access.locked_meeting(session, meeting.id)
-    frozen = queries.current_version(session, held.id)
-    if frozen is not None:
-        return frozen
-    if held.state is not MeetingState.MINUTES_DRAFTING:
+    locked_meeting = access.lock_and_refresh_meeting(session, meeting.id)
+    current = queries.find_current_version(session, locked_meeting.id)
+    if current is not None:
+        return current
+    if locked_meeting.state is not MeetingState.MINUTES_DRAFTING:
         raise DomainError("freeze.not_drafting")
-    facts = queries.minutes_whole(session, held.id)
-    _refuse("freeze", missing(session, facts), version, access.whole_context(session, facts))
-    names = {one.written_by for one in queries.unsaved(session, held.id)}
-    if names and not without_unsaved:
+    facts = queries.load_minutes(session, locked_meeting.id)
+    _require_complete_and_unchanged(
+        "freeze",
+        list_freezing_problems(session, facts),
+        version,
+        access.build_current_context(session, facts),
+    )
+    unsaved_authors = {
+        unsaved_text.written_by
+        for unsaved_text in queries.list_unsaved_texts(session, locked_meeting.id)
+    }
+    if unsaved_authors and not without_unsaved:
         raise DomainError(
-            "freeze.unsaved", field="without_unsaved", names=" och ".join(sorted(names))
+            "freeze.unsaved", field="without_unsaved", names=" och ".join(sorted(unsaved_authors))
         )
-    if not without_left_out and not_in_word(session, facts):
+    if not without_left_out and list_texts_missing_from_word(session, facts):
         raise DomainError("freeze.left_out", field="without_left_out")
-    _give_numbers(session, held)
-    facts = queries.minutes_whole(session, held.id)
-    made = _add_whole(session, actor, facts)
+    _assign_numbers(session, locked_meeting)
+    facts = queries.load_minutes(session, locked_meeting.id)
+    new_version = _add_full_version(session, actor, facts)
     content = f"Protokoll {facts.span}, låst för justering"
-    _register(session, actor, facts.case_id, made, content)
-    agenda_services.step(
+    _register_version(session, actor, facts.case_id, new_version, content)
+    agenda_services.transition_meeting(
         session,
         actor=actor,
-        meeting=held,
+        meeting=locked_meeting,
         event=MeetingEvent.FREEZE,
         sentence=f"låste protokollet {facts.span}",
     )
-    review_notifications.queue_to_signers(session, actor, made)
-    return made
+    review_notifications.queue_to_signers(session, actor, new_version)
+    return new_version
 
 
-def _refuse(
-    what: str, problems: list[Problem], read: str | None, context: Mapping[str, Any], **details: Any
+def _require_complete_and_unchanged(
+    code_prefix: str,
+    problems: list[Problem],
+    read_fingerprint: str | None,
+    context: Mapping[str, Any],
+    **details: Any,
 ) -> None:
     """Refuse to freeze if there are blocking problems, or the text changed since it was read."""
-    if reasons := [problem.sentence for problem in freezing.stops(problems)]:
-        raise DomainError(f"{what}.incomplete", reasons=reasons, **details)
-    if read is not None and read != fingerprint_of(context):
-        raise DomainError(f"{what}.changed")
+    if reasons := [problem.sentence for problem in freezing.filter_blocking(problems)]:
+        raise DomainError(f"{code_prefix}.incomplete", reasons=reasons, **details)
+    if read_fingerprint is not None and read_fingerprint != hash_context(context):
+        raise DomainError(f"{code_prefix}.changed")
 
 
-def _add_whole(session: Session, actor: Actor | None, facts: MinutesFacts) -> MinutesVersion:
-    made = _add_version(
+def _add_full_version(session: Session, actor: Actor | None, facts: MinutesFacts) -> MinutesVersion:
+    new_version = _add_version(
         session,
         actor,
         PROTOKOLL,
-        access.whole_context(session, facts),
+        access.build_current_context(session, facts),
         filename=f"protokoll-{days.date_slug(facts.held_on)}.docx",
-        signed_by=signers(facts),
+        signed_by=list_signers(facts),
         meeting_id=facts.meeting_id,
     )
-    sentence = f"låste protokollet {facts.span}, version {made.number}"
-    access.note(session, actor, made, "frozen", sentence, sha256=made.sha256)
-    return made
+    sentence = f"låste protokollet {facts.span}, version {new_version.number}"
+    access.record_audit(session, actor, new_version, "frozen", sentence, sha256=new_version.sha256)
+    return new_version
 
 
-def _give_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | None = None) -> None:
+def _assign_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | None = None) -> None:
     """Allocate numbers to the §§ that have none; existing numbers are kept (rule NUM).
 
     ``upto`` is the last § that gets one; None numbers them all. The meeting is locked by the
     caller.
     """
-    rows = unnumbered(session, meeting.id)
+    rows = list_unnumbered_paragraphs(session, meeting.id)
     if upto is not None:
         rows = [row for row in rows if (row.position, row.id) <= (upto.position, upto.id)]
     if not rows:
@@ -223,28 +241,29 @@ def _add_version(
     paragraph_id: int | None = None,
 ) -> MinutesVersion:
     """Make the document to sign, as the next version of the whole minutes or of one §."""
-    earlier = versions(session, meeting_id, paragraph_id)
-    after = earlier[-1].file_version if earlier else None
+    earlier_versions = list_versions(session, meeting_id, paragraph_id)
+    previous_file = earlier_versions[-1].file_version if earlier_versions else None
     file_version = files.render_and_store(
-        session, kind, context, actor=actor, filename=filename, after=after
+        session, kind, context, actor=actor, filename=filename, after=previous_file
     )
-    made = MinutesVersion(
+    new_version = MinutesVersion(
         meeting_id=meeting_id,
         paragraph_id=paragraph_id,
-        number=len(earlier) + 1,
+        number=len(earlier_versions) + 1,
         file_version_id=file_version.id,
         sha256=file_version.sha256,
         frozen_at=clock.now(),
         frozen_by=actor.name if actor else audit_log.SYSTEM_NAME,
         signers=[
-            Signer(person_id=one.person_id, role=one.role, name=one.name) for one in signed_by
+            Signer(person_id=signer.person_id, role=signer.role, name=signer.name)
+            for signer in signed_by
         ],
     )
-    session.add(made)
-    return made
+    session.add(new_version)
+    return new_version
 
 
-def _register(
+def _register_version(
     session: Session, actor: Actor | None, case_id: int, version: MinutesVersion, content: str
 ) -> None:
     """Register the document of a version in the meeting's case."""
@@ -257,14 +276,14 @@ def _register(
     )
 
 
-def _void(version: MinutesVersion, reason: str) -> None:
+def _void_version(version: MinutesVersion, reason: str) -> None:
     """Void a version with its signatures; refused without a reason (rule UNL)."""
     if not reason.strip():
         raise DomainError("unlock.no_reason", field="reason")
     version.voided_at, version.void_reason = clock.now(), reason.strip()
 
 
-def unlock(
+def unlock_minutes(
     session: Session, *, actor: Actor | None, meeting: HasIdentity, reason: str
 ) -> MinutesVersion:
     """Void the frozen version and its signatures, so that the minutes can be edited (UNL).
@@ -273,39 +292,41 @@ def unlock(
         DomainError: ``unlock.no_reason`` on ``reason``, ``unlock.not_frozen``,
             ``unlock.attested`` when everybody has signed.
     """
-    held = access.locked_meeting(session, meeting.id)
-    frozen = queries.current_version(session, held.id)
-    if frozen is None:
+    locked_meeting = access.lock_and_refresh_meeting(session, meeting.id)
+    current = queries.find_current_version(session, locked_meeting.id)
+    if current is None:
         raise DomainError("unlock.not_frozen")
-    if held.state is not MeetingState.FROZEN:
+    if locked_meeting.state is not MeetingState.FROZEN:
         raise DomainError("unlock.attested")
-    _void(frozen, reason)
-    agenda_services.step(
+    _void_version(current, reason)
+    agenda_services.transition_meeting(
         session,
         actor=actor,
-        meeting=held,
+        meeting=locked_meeting,
         event=MeetingEvent.UNLOCK,
         sentence=f"låste upp protokollet: {reason.strip()}",
         note_text=reason.strip(),
     )
-    access.unlocked(session, actor, frozen)
-    return frozen
+    access.unlocked(session, actor, current)
+    return current
 
 
 def render_minutes(session: Session, day: date, _paragraph: int | None) -> files.RenderedFile:
     """Return the minutes of a day for the command line: as frozen, or as they would be now."""
-    meeting = agenda_queries.meeting_on(session, day)
-    frozen = queries.current_version(session, meeting.id)
+    meeting = agenda_queries.get_meeting_on(session, day)
+    frozen = queries.find_current_version(session, meeting.id)
     filename = f"protokoll-{day.isoformat()}.docx"
     if frozen is not None:
         content = files.read_content(frozen.file_version)
         return files.RenderedFile(filename, Rendered(content, frozen.sha256, ()))
-    facts = queries.minutes_whole(session, meeting.id)
-    rendered = files.render_document(session, PROTOKOLL, access.whole_context(session, facts))
+    facts = queries.load_minutes(session, meeting.id)
+    rendered = files.render_document(
+        session, PROTOKOLL, access.build_current_context(session, facts)
+    )
     return files.RenderedFile(f"utkast-{filename}", rendered)
 
 
-def paragraph_series(session: Session, year: int) -> list[NumberSeries]:
+def list_paragraph_series(session: Session, year: int) -> list[NumberSeries]:
     """Return the series of §§ of every body that exists in a year (rule NUM)."""
     charter = organisation.get_charter(session)
     return [
@@ -313,15 +334,17 @@ def paragraph_series(session: Session, year: int) -> list[NumberSeries]:
             counter_name(series_of(body.id, year)),
             Numbered.PARAGRAPHS,
             f"Nästa § för {body.name}",
-            partial(label, charter.get_paragraph_pattern(body.id, year), year=year),
+            partial(format_label, charter.get_paragraph_pattern(body.id, year), year=year),
         )
         for body in organisation.list_bodies(session, date(year, 1, 1))
     ]
 
 
-def immediate_context(session: Session, facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any]:
+def build_current_immediate_context(
+    session: Session, facts: MinutesFacts, paragraph: ParagraphFacts
+) -> dict[str, Any]:
     """Return the data of the document of a § attested at once, as it would be frozen now."""
-    return immediate_data(facts, one, access.whole_context(session, facts))
+    return build_immediate_context(facts, paragraph, access.build_current_context(session, facts))
 
 
 def freeze_immediate(
@@ -342,32 +365,46 @@ def freeze_immediate(
             ``minutes.not_open``.
     """
     agenda_queries.lock_meeting(session, meeting.id)
-    access.writable(session, meeting)
-    paragraph = access.own_paragraph(session, meeting, paragraph_id)
-    frozen = queries.current_version(session, meeting.id, paragraph.id)
-    if frozen is not None:
-        return frozen
-    facts = queries.minutes_whole(session, meeting.id)
-    one = facts.by_id(paragraph.id)
-    context = immediate_context(session, facts, one)
-    _refuse(
-        "immediate", missing_immediately(session, facts, one), version, context, label=one.label
+    access.require_writable(session, meeting)
+    paragraph = access.get_meeting_paragraph(session, meeting, paragraph_id)
+    current = queries.find_current_version(session, meeting.id, paragraph.id)
+    if current is not None:
+        return current
+    facts = queries.load_minutes(session, meeting.id)
+    paragraph_facts = facts.by_id(paragraph.id)
+    context = build_current_immediate_context(session, facts, paragraph_facts)
+    _require_complete_and_unchanged(
+        "immediate",
+        list_immediate_problems(session, facts, paragraph_facts),
+        version,
+        context,
+        label=paragraph_facts.label,
     )
-    made = _add_version(
+    new_version = _add_version(
         session,
         actor,
         OMEDELBAR_JUSTERING,
         context,
-        filename=f"omedelbart-justerad-{days.date_slug(facts.held_on)}-p{one.number}.docx",
-        signed_by=signers_at(facts, one.place),
+        filename=f"omedelbart-justerad-{days.date_slug(facts.held_on)}-p{paragraph_facts.number}.docx",
+        signed_by=list_paragraph_signers(facts, paragraph_facts.place),
         meeting_id=meeting.id,
-        paragraph_id=one.id,
+        paragraph_id=paragraph_facts.id,
     )
-    sentence = f"låste {one.label} för omedelbar justering, version {made.number}"
-    access.note(session, actor, paragraph, "frozen_at_once", sentence, sha256=made.sha256)
-    _register(session, actor, facts.case_id, made, f"Omedelbart justerad {one.label}, låst")
-    review_notifications.queue_to_signers(session, actor, made)
-    return made
+    sentence = (
+        f"låste {paragraph_facts.label} för omedelbar justering, version {new_version.number}"
+    )
+    access.record_audit(
+        session, actor, paragraph, "frozen_at_once", sentence, sha256=new_version.sha256
+    )
+    _register_version(
+        session,
+        actor,
+        facts.case_id,
+        new_version,
+        f"Omedelbart justerad {paragraph_facts.label}, låst",
+    )
+    review_notifications.queue_to_signers(session, actor, new_version)
+    return new_version
 
 
 def unlock_immediate(
@@ -380,34 +417,42 @@ def unlock_immediate(
             ``immediate.attested`` when everybody has signed.
     """
     agenda_queries.lock_meeting(session, meeting.id)
-    frozen = queries.current_version(session, meeting.id, paragraph_id)
-    if frozen is None:
+    current = queries.find_current_version(session, meeting.id, paragraph_id)
+    if current is None:
         raise DomainError("immediate.not_frozen")
-    one = queries.minutes_whole(session, meeting.id).by_id(paragraph_id)
-    if not frozen.waiting:
-        raise access.locked(one)
-    _void(frozen, reason)
-    sentence = f"låste upp {one.label}, som skulle justeras omedelbart: {reason.strip()}"
-    access.note(session, actor, session.get_one(Paragraph, one.id), "unlocked_at_once", sentence)
-    access.unlocked(session, actor, frozen)
-    return frozen
+    paragraph = queries.load_minutes(session, meeting.id).by_id(paragraph_id)
+    if not current.waiting:
+        raise access.build_frozen_error(paragraph)
+    _void_version(current, reason)
+    sentence = f"låste upp {paragraph.label}, som skulle justeras omedelbart: {reason.strip()}"
+    access.record_audit(
+        session, actor, session.get_one(Paragraph, paragraph.id), "unlocked_at_once", sentence
+    )
+    access.unlocked(session, actor, current)
+    return current
 
 
-def bring_back_immediate(session: Session, actor: Actor | None, told: AttestedMinutes) -> None:
+def on_attested_immediately(
+    session: Session, actor: Actor | None, attested_minutes: AttestedMinutes
+) -> None:
     """Register a fully signed § and record its decision in its case at once (rule IMM).
 
     It is skipped when the whole minutes are attested, so it is recorded only once.
     """
-    version = queries.version(session, told.version_id)
-    facts = queries.minutes_whole(session, told.meeting_id)
+    version = queries.get_version(session, attested_minutes.version_id)
+    facts = queries.load_minutes(session, attested_minutes.meeting_id)
     paragraph = session.get_one(Paragraph, version.paragraph_id)
-    one = facts.by_id(paragraph.id)
-    sentence = f"justerade som den sista, och {one.label} är därmed omedelbart justerad"
-    access.note(session, actor, paragraph, "attested_at_once", sentence, sha256=version.sha256)
-    content = f"Omedelbart justerad {one.label}, justerad"
-    _register(session, actor, facts.case_id, version, content)
-    attestation.record_decision(session, actor, facts, one, version)
-    agenda_services.update_case(session, actor=actor, case_id=one.case_id)
+    paragraph_facts = facts.by_id(paragraph.id)
+    sentence = f"justerade som den sista, och {paragraph_facts.label} är därmed omedelbart justerad"
+    access.record_audit(
+        session, actor, paragraph, "attested_at_once", sentence, sha256=version.sha256
+    )
+    content = f"Omedelbart justerad {paragraph_facts.label}, justerad"
+    _register_version(session, actor, facts.case_id, version, content)
+    attestation.record_decision(session, actor, facts, paragraph_facts, version)
+    agenda_services.notify_case_of_agenda_change(
+        session, actor=actor, case_id=paragraph_facts.case_id
+    )
 
 
 def declare_immediate(
@@ -424,20 +469,20 @@ def declare_immediate(
     """
     # so that two writers cannot allocate numbers at once
     agenda_queries.lock_meeting(session, meeting.id)
-    access.writable(session, meeting)
-    paragraph = access.open_paragraph(session, meeting, paragraph_id)
+    access.require_writable(session, meeting)
+    paragraph = access.get_editable_paragraph(session, meeting, paragraph_id)
     session.refresh(paragraph)
-    facts = queries.minutes_whole(session, meeting.id)
-    here = facts.by_id(paragraph.id)
-    if not here.clauses:
+    facts = queries.load_minutes(session, meeting.id)
+    paragraph_facts = facts.by_id(paragraph.id)
+    if not paragraph_facts.clauses:
         raise DomainError("immediate.no_decision")
-    if not facts.table.quorum(here.place).reached:
+    if not facts.table.quorum(paragraph_facts.place).reached:
         raise DomainError("immediate.no_quorum", body=facts.body_name)
-    _give_numbers(session, meeting, upto=paragraph)
+    _assign_numbers(session, meeting, upto=paragraph)
     paragraph.at_once = True
-    store_decision(session, paragraph, here.draft)
+    store_decision(session, paragraph, paragraph_facts.draft)
     sentence = f"angav att paragrafen justeras omedelbart; den fick nummer {paragraph.number}"
-    access.note(session, actor, paragraph, "at_once", sentence)
+    access.record_audit(session, actor, paragraph, "at_once", sentence)
     return paragraph
 
 
@@ -449,11 +494,11 @@ def revoke_immediate(
     Raises:
         DomainError: ``minutes.not_open``.
     """
-    paragraph, _, stored = open_decision(session, meeting, paragraph_id)
+    paragraph, _, stored = lock_decision_for_edit(session, meeting, paragraph_id)
     if not paragraph.at_once:
         return paragraph
     paragraph.at_once = False
     store_decision(session, paragraph, stored.draft)
     sentence = "angav att paragrafen justeras med de andra"
-    access.note(session, actor, paragraph, "with_the_others", sentence)
+    access.record_audit(session, actor, paragraph, "with_the_others", sentence)
     return paragraph

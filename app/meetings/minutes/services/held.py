@@ -16,7 +16,11 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import MeetingEvent, MeetingState
 from app.meetings.agenda.domain.outside import OutsideSending
-from app.meetings.minutes.services.session import begin_minutes, close_meeting, refuse_ahead
+from app.meetings.minutes.services.session import (
+    begin_minutes,
+    close_meeting,
+    refuse_future_closing,
+)
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -66,7 +70,7 @@ def record_held_meeting(
         raise obstacle
     agenda_services.begin_agenda(session, actor=actor, meeting=meeting)
     is_summoned = meeting.state is MeetingState.SUMMONED
-    agenda_services.step(
+    agenda_services.transition_meeting(
         session,
         actor=actor,
         meeting=meeting,
@@ -78,4 +82,4 @@ def record_held_meeting(
     begin_minutes(session, meeting, opened_at)
     closed_on = meeting.hours.other_day
     close_meeting(session, actor=actor, meeting=meeting, closed_at=closed_at, closed_on=closed_on)
-    refuse_ahead(session, meeting=meeting)
+    refuse_future_closing(session, meeting=meeting)

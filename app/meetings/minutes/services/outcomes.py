@@ -13,7 +13,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import format_day
 from app.meetings.minutes.domain import leading, outcomes, questions
-from app.meetings.minutes.domain.decision import Decision, decide
+from app.meetings.minutes.domain.decision import Decision, compute_decision
 from app.meetings.minutes.domain.drafts import Draft
 from app.meetings.minutes.domain.endings import RETURNS, Ending
 from app.meetings.minutes.domain.facts import (
@@ -25,11 +25,15 @@ from app.meetings.minutes.domain.facts import (
 from app.meetings.minutes.domain.motions import ending_of, overlap
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.models import Motion, Paragraph
-from app.meetings.minutes.services.access import note, open_paragraph, writable
+from app.meetings.minutes.services.access import (
+    get_editable_paragraph,
+    record_audit,
+    require_writable,
+)
 from app.meetings.minutes.services.decisions import (
+    lock_decision_for_edit,
     make_ending,
-    open_decision,
-    read_paragraph,
+    reload_paragraph_facts,
     store_decision,
 )
 from app.meetings.minutes.services.deliberating import remove_from_paragraph, save_proposition
@@ -60,46 +64,57 @@ def set_outcome(
             ``outcome.no_reason`` on ``reason``; ``outcome.day_passed`` on ``until``;
             ``outcome.numbered_immediately``; ``decision.set_by_motion``; ``minutes.not_open``.
     """
-    row, facts, paragraph = open_decision(session, meeting, paragraph_id)
+    row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
     ending = make_ending(session, meeting, outcome, reason, until)
-    _check(facts, paragraph, ending)
-    draft, postponing = paragraph.draft, decide(facts, paragraph).standing.postponing
+    _validate_outcome(facts, paragraph, ending)
+    draft, postponing = paragraph.draft, compute_decision(facts, paragraph).standing.postponing
     keys = draft.narrow(part)
-    same = [m for m in postponing if (ending_of(m).outcome, m.keys) == (outcome, keys)]
-    if same:
-        session.get_one(Motion, same[0].id).ending = ending.to_json()
-        others = tuple(each for each in draft.postponements if not overlap(each.keys, keys))
-        draft = replace(draft, postponements=others)
+    matching_motions = [m for m in postponing if (ending_of(m).outcome, m.keys) == (outcome, keys)]
+    if matching_motions:
+        session.get_one(Motion, matching_motions[0].id).ending = ending.to_json()
+        other_postponements = tuple(
+            postponement
+            for postponement in draft.postponements
+            if not overlap(postponement.keys, keys)
+        )
+        draft = replace(draft, postponements=other_postponements)
     elif outcome is not Outcome.NONE and any(not motion.keys for motion in postponing):
         raise DomainError("decision.set_by_motion", field="outcome")
     elif outcome in RETURNS:
         draft = draft.with_postponement(ending, keys)
     else:
         draft = draft.with_outcome(outcome)
-    _store(session, actor, row, paragraph, draft, ending)
+    _store_outcome(session, actor, row, paragraph, draft, ending)
     return row
 
 
-def _store(
+def _store_outcome(
     session: Session,
     actor: Actor | None,
     row: Paragraph,
-    before: ParagraphFacts,
+    paragraph: ParagraphFacts,
     draft: Draft,
     ending: Ending,
 ) -> None:
     texts = store_decision(session, row, draft).texts
     row.from_proposal = False
-    replaced = [("Att-sats", text) for text in before.clauses if text not in texts]
-    word = outcomes.ending_words(ending) or outcomes.OUTCOME_WORDS[ending.outcome]
-    note(session, actor, row, "outcome", f"angav utfallet: {word.rstrip('.')}", replaced=replaced)
+    replaced = [("Att-sats", text) for text in paragraph.clauses if text not in texts]
+    outcome_text = outcomes.describe_ending(ending) or outcomes.OUTCOME_WORDS[ending.outcome]
+    record_audit(
+        session,
+        actor,
+        row,
+        "outcome",
+        f"angav utfallet: {outcome_text.rstrip('.')}",
+        replaced=replaced,
+    )
 
 
-def _check(facts: MinutesFacts, here: ParagraphFacts, ending: Ending) -> None:
-    quorum = facts.table.quorum(here.place).reached
-    if ending.outcome not in outcomes.outcomes_offered(quorum=quorum):
+def _validate_outcome(facts: MinutesFacts, paragraph: ParagraphFacts, ending: Ending) -> None:
+    has_quorum = facts.table.quorum(paragraph.place).reached
+    if ending.outcome not in outcomes.list_allowed_outcomes(has_quorum=has_quorum):
         raise DomainError("outcome.no_quorum", field="outcome", body=facts.body_name)
-    if ending.outcome is Outcome.WITHDRAWN and here.at_once:
+    if ending.outcome is Outcome.WITHDRAWN and paragraph.at_once:
         raise DomainError("outcome.numbered_immediately", field="outcome")
     if ending.outcome is Outcome.REFERRED_BACK and not ending.reason:
         raise DomainError("outcome.no_reason", field="reason")
@@ -115,17 +130,17 @@ def set_closed_doors(
     Raises:
         DomainError: ``minutes.not_open``.
     """
-    writable(session, meeting)
-    paragraph = open_paragraph(session, meeting, paragraph_id)
+    require_writable(session, meeting)
+    paragraph = get_editable_paragraph(session, meeting, paragraph_id)
     if paragraph.behind_closed_doors is closed:
         return paragraph
     paragraph.behind_closed_doors = closed
-    words = "inom stängda dörrar" if closed else "inom öppna dörrar"
-    note(session, actor, paragraph, "doors", f"angav att ärendet behandlas {words}")
+    manner = "inom stängda dörrar" if closed else "inom öppna dörrar"
+    record_audit(session, actor, paragraph, "doors", f"angav att ärendet behandlas {manner}")
     return paragraph
 
 
-def approve(
+def approve_decision(
     session: Session,
     *,
     actor: Actor,
@@ -138,45 +153,59 @@ def approve(
     Raises:
         DomainError: ``decision.not_as_proposed``; ``outcome.no_quorum``; ``minutes.not_open``.
     """
-    row, facts, paragraph = open_decision(session, meeting, paragraph_id)
+    row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
     if as_proposed and paragraph.clauses != paragraph.proposal:
         raise DomainError("decision.not_as_proposed")
     ending = Ending(Outcome.DECIDED)
-    _check(facts, paragraph, ending)
-    _store(session, actor, row, paragraph, replace(paragraph.draft, outcome=ending.outcome), ending)
+    _validate_outcome(facts, paragraph, ending)
+    _store_outcome(
+        session, actor, row, paragraph, replace(paragraph.draft, outcome=ending.outcome), ending
+    )
 
 
 def save_finding(
-    session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int, side: str, asked: str
+    session: Session,
+    *,
+    actor: Actor,
+    meeting: Meeting,
+    paragraph_id: int,
+    side: str,
+    question_token: str,
 ) -> Decision | None:
     """Save the chair's finding on the question with this token.
 
     Returns None, and saves nothing, if that is no longer the next question.
     """
-    row, facts, paragraph = open_decision(session, meeting, paragraph_id)
-    spoken = leading.next_words(facts, paragraph.place)
-    if spoken is None or spoken.question.token != asked or side not in dict(spoken.answers):
+    row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
+    prompt = leading.build_chair_prompt(facts, paragraph.place)
+    if (
+        prompt is None
+        or prompt.question.token != question_token
+        or side not in dict(prompt.answers)
+    ):
         return None
-    _check(facts, paragraph, Ending(Outcome.DECIDED))
-    if questions.is_plain_approval(paragraph, spoken.question):
-        approve(session, actor=actor, meeting=meeting, paragraph_id=paragraph_id)
+    _validate_outcome(facts, paragraph, Ending(Outcome.DECIDED))
+    if questions.is_plain_approval(paragraph, prompt.question):
+        approve_decision(session, actor=actor, meeting=meeting, paragraph_id=paragraph_id)
     else:
-        winner = spoken.option(side)
-        finding = PropositionFacts(0, winner=winner, loser=spoken.question.opposite(winner))
+        winner = prompt.option(side)
+        finding = PropositionFacts(0, winner=winner, loser=prompt.question.opposite(winner))
         save_proposition(
             session, actor=actor, meeting=meeting, paragraph_id=paragraph_id, proposition=finding
         )
         row.from_proposal = False
-    return decide(*read_paragraph(session, row))
+    return compute_decision(*reload_paragraph_facts(session, row))
 
 
 def undo_finding(session: Session, *, actor: Actor, meeting: Meeting, paragraph_id: int) -> None:
     """Undo the chair's last finding; the decision reads as it did before."""
-    row, _, paragraph = open_decision(session, meeting, paragraph_id)
+    row, _, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
     if not leading.may_undo(paragraph):
         return
     if leading.has_stated_outcome(paragraph):
-        _store(session, actor, row, paragraph, paragraph.draft.with_outcome(Outcome.NONE), Ending())
+        _store_outcome(
+            session, actor, row, paragraph, paragraph.draft.with_outcome(Outcome.NONE), Ending()
+        )
     else:
         remove_from_paragraph(
             session,

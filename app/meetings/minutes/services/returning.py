@@ -22,7 +22,7 @@ def queue_postponed(session: Session, facts: MinutesFacts, paragraph: ParagraphF
     if not returning or only_notifies(session, paragraph):
         return
     for number, part in enumerate(returning, start=1):
-        agenda_services.wait(
+        agenda_services.enqueue_matter(
             session,
             actor=None,
             body_id=facts.body_id,
@@ -47,10 +47,12 @@ def name_source(paragraph: ParagraphFacts, number: int) -> str:
 
 def only_notifies(session: Session, paragraph: ParagraphFacts) -> bool:
     """Return whether the § only lists delegated decisions that are to be notified."""
-    points = [line for line in paragraph.background.splitlines() if line.strip()]
-    notified = [
+    lines = [line for line in paragraph.background.splitlines() if line.strip()]
+    notified_headings = [
         matter.heading
-        for matter in agenda_queries.matters_of_item(session, paragraph.agenda_item_id or 0)
+        for matter in agenda_queries.list_matters_of_item(session, paragraph.agenda_item_id or 0)
         if matter.reason is WaitingReason.NOTIFICATION
     ]
-    return bool(notified) and all(any(name in point for name in notified) for point in points)
+    return bool(notified_headings) and all(
+        any(heading in line for heading in notified_headings) for line in lines
+    )

@@ -17,14 +17,14 @@ from app.kernel.text.swedish import format_day
 from app.meetings.agenda.domain import ItemKind
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain import decision_checks
-from app.meetings.minutes.domain.decision import Decision, decide, with_ruling
-from app.meetings.minutes.domain.decision_checks import VERDICT_FIELD, Query
+from app.meetings.minutes.domain.decision import Decision, compute_decision, with_ruling
+from app.meetings.minutes.domain.decision_checks import VERDICT_FIELD, ConfirmationQuery
 from app.meetings.minutes.domain.drafts import Confirmation
 from app.meetings.minutes.domain.endings import Ending
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.terms import Outcome, Problem
-from app.meetings.minutes.services.access import note
-from app.meetings.minutes.services.decisions import open_decision, store_decision
+from app.meetings.minutes.services.access import record_audit
+from app.meetings.minutes.services.decisions import lock_decision_for_edit, store_decision
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
@@ -56,7 +56,7 @@ def check_ruling(matter: RuledMatter, ruling: MatterRuling, held_on: date) -> No
         raise
 
 
-def state_ruling(
+def set_ruling(
     session: Session,
     *,
     actor: Actor | None,
@@ -69,26 +69,30 @@ def state_ruling(
     Raises:
         DomainError: ``decision.no_matter``, ``decision.set_by_motion``; as :func:`check_ruling`.
     """
-    row, facts, paragraph = open_decision(session, meeting, paragraph_id)
+    row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
     if ruling is not None:
         matter = find_matter(session, facts.body_id, paragraph.case_id)
         if matter is None:
             raise DomainError("decision.no_matter")
         check_ruling(matter, ruling, meeting.held_on)
-    draft = with_ruling(paragraph.draft, decide(facts, paragraph), ruling)
+    draft = with_ruling(paragraph.draft, compute_decision(facts, paragraph), ruling)
     decision = store_decision(session, row, draft)
     row.from_proposal = False
     replaced = [("Att-sats", text) for text in paragraph.clauses if text not in decision.texts]
-    note(session, actor, row, "ruled", f"angav beslutet i ”{row.heading}”", replaced=replaced)
+    record_audit(
+        session, actor, row, "ruled", f"angav beslutet i ”{row.heading}”", replaced=replaced
+    )
     return decision
 
 
-def find_query(
+def find_unconfirmed_query(
     session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, decision: Decision
-) -> Query | None:
+) -> ConfirmationQuery | None:
     """Return the question about free text that still waits for an answer."""
     matter = find_matter(session, facts.body_id, paragraph.case_id)
-    query = decision_checks.find_query(paragraph, decision, matter.title if matter else "")
+    query = decision_checks.find_confirmation_query(
+        paragraph, decision, matter.title if matter else ""
+    )
     return query if query and not decision_checks.is_confirmed(paragraph, decision, query) else None
 
 
@@ -105,23 +109,25 @@ def confirm_text(
     Raises:
         DomainError: ``decision.changed``.
     """
-    row, facts, paragraph = open_decision(session, meeting, paragraph_id)
-    decision = decide(facts, paragraph)
+    row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
+    decision = compute_decision(facts, paragraph)
     if digest not in {None, decision.digest}:
         raise DomainError("decision.changed")
-    if query := find_query(session, facts, paragraph, decision):
+    if query := find_unconfirmed_query(session, facts, paragraph, decision):
         answer = Confirmation(decision.digest, actor.name, query.statement)
         store_decision(session, row, replace(paragraph.draft, confirmation=answer))
-        note(session, actor, row, "confirmed", f"bekräftade i ”{row.heading}”: {query.statement}")
+        record_audit(
+            session, actor, row, "confirmed", f"bekräftade i ”{row.heading}”: {query.statement}"
+        )
 
 
-def list_problems(
+def list_ruling_problems(
     session: Session, facts: MinutesFacts, paragraph: ParagraphFacts
 ) -> list[Problem]:
     """List what keeps a § from being locked because of its matter or its free text."""
     if paragraph.immediate_version is not None:
         return []
-    decision = decide(facts, paragraph)
+    decision = compute_decision(facts, paragraph)
     matter = find_matter(session, facts.body_id, paragraph.case_id)
     problems = list(_ruling_problems(session, facts, paragraph, decision, matter))
     title = matter.title if matter else ""

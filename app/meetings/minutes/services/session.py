@@ -24,9 +24,14 @@ from app.meetings.minutes.domain.facts import Break, MinutesFacts
 from app.meetings.minutes.domain.terms import BOARD, Capacity, ChangeKind
 from app.meetings.minutes.models import Adjournment, Attendance, DecisionClause, Minutes, Paragraph
 from app.meetings.minutes.queries import frozen, writing
-from app.meetings.minutes.services.access import note, note_roster, open_paragraph, writable
-from app.meetings.minutes.services.attendance import OUTSIDE, begin_from_replies
-from app.meetings.minutes.services.decisions import list_typed, rewrite_typed
+from app.meetings.minutes.services.access import (
+    audit_roster_change,
+    get_editable_paragraph,
+    record_audit,
+    require_writable,
+)
+from app.meetings.minutes.services.attendance import NON_MEMBER_CAPACITIES, prefill_from_replies
+from app.meetings.minutes.services.decisions import list_typed_clauses, replace_typed_clauses
 from app.meetings.minutes.services.rulings import find_matter
 
 if TYPE_CHECKING:
@@ -39,7 +44,7 @@ _CAPACITIES = {
     Role.MEMBER: Capacity.REGULAR,
     Role.SUBSTITUTE: Capacity.SUBSTITUTE,
 }
-_LEADS = (Capacity.CHAIR, Capacity.VICE_CHAIR)
+_CHAIRING_CAPACITIES = (Capacity.CHAIR, Capacity.VICE_CHAIR)
 
 
 def open_meeting(
@@ -54,7 +59,7 @@ def open_meeting(
     Raises:
         DomainError: ``transition.not_allowed`` unless the summons has been sent.
     """
-    agenda_services.step(
+    agenda_services.transition_meeting(
         session,
         actor=actor,
         meeting=meeting,
@@ -67,37 +72,37 @@ def open_meeting(
 def begin_minutes(session: Session, meeting: Meeting, opened_at: time | None) -> Minutes:
     minutes = Minutes(meeting_id=meeting.id, opened_at=opened_at or meeting.starts_at)
     session.add(minutes)
-    session.add_all(_roster(session, meeting))
-    session.add_all(_paragraphs(session, meeting))
+    session.add_all(_build_initial_roster(session, meeting))
+    session.add_all(_build_initial_paragraphs(session, meeting))
     session.flush()
     return minutes
 
 
-def _roster(session: Session, meeting: Meeting) -> list[Attendance]:
+def _build_initial_roster(session: Session, meeting: Meeting) -> list[Attendance]:
     """Return the body's seats, the office and the invited, each person once."""
-    found: dict[int, Attendance] = {}
+    rows_by_person: dict[int, Attendance] = {}
     seats = organisation_queries.list_seats_on(
         session, body_id=meeting.body_id, day=meeting.held_on
     )
     for seat in seats:
-        found.setdefault(seat.person_id, _seated(seat))
-    office = organisation_queries.list_office_seats(session, meeting.held_on)
+        rows_by_person.setdefault(seat.person_id, _build_member_attendance(seat))
+    office_seats = organisation_queries.list_office_seats(session, meeting.held_on)
     # The office's seats begin at set-up, which may be after a meeting that is recorded afterwards.
-    for seat in office or organisation_queries.list_office_seats(session, clock.today()):
-        found.setdefault(seat.person_id, _official(seat))
-    for person in writing.invited_guests(session, meeting.id):
+    for seat in office_seats or organisation_queries.list_office_seats(session, clock.today()):
+        rows_by_person.setdefault(seat.person_id, _build_official_attendance(seat))
+    for person in writing.list_invited_guests(session, meeting.id):
         guest = Attendance(person_id=person.id, capacity=Capacity.GUEST, present=False)
         guest.title, guest.organisation = person.title, person.organisation
-        found.setdefault(person.id, guest)
-    people = list(found.values())
+        rows_by_person.setdefault(person.id, guest)
+    people = list(rows_by_person.values())
     for position, row in enumerate(people, start=1):
         row.meeting_id, row.position = meeting.id, position
-    begin_from_replies(people, agenda_queries.replies(session, meeting.id))
-    _give_duties(people)
+    prefill_from_replies(people, agenda_queries.list_replies(session, meeting.id))
+    _assign_default_duties(people)
     return people
 
 
-def _seated(seat: organisation_queries.SeatRow) -> Attendance:
+def _build_member_attendance(seat: organisation_queries.SeatRow) -> Attendance:
     capacity = _CAPACITIES[seat.role]
     return Attendance(
         person_id=seat.person_id,
@@ -109,11 +114,13 @@ def _seated(seat: organisation_queries.SeatRow) -> Attendance:
 
 def seats_differ(seats: Sequence[organisation_queries.SeatRow], facts: MinutesFacts) -> bool:
     """Return whether the roster's members differ from the seats of the meeting's day."""
-    given = {seat.person_id: _CAPACITIES[seat.role] for seat in reversed(seats)}
-    return given != {p.person_id: p.capacity for p in facts.attendees if p.capacity not in OUTSIDE}
+    capacities_by_person = {seat.person_id: _CAPACITIES[seat.role] for seat in reversed(seats)}
+    return capacities_by_person != {
+        p.person_id: p.capacity for p in facts.attendees if p.capacity not in NON_MEMBER_CAPACITIES
+    }
 
 
-def follow_seats(session: Session, *, actor: Actor | None, meeting: Meeting) -> None:
+def sync_roster_with_seats(session: Session, *, actor: Actor | None, meeting: Meeting) -> None:
     """Update the roster to match seats that have changed since the opening (rule F11).
 
     A person who has gained a seat starts as absent; one who has lost it stays as a guest.
@@ -121,31 +128,50 @@ def follow_seats(session: Session, *, actor: Actor | None, meeting: Meeting) -> 
     Raises:
         DomainError: ``attendance.still_serves``; ``minutes.not_open``.
     """
-    writable(session, meeting)
+    require_writable(session, meeting)
     seats = organisation_queries.list_seats_on(
         session, body_id=meeting.body_id, day=meeting.held_on
     )
-    wanted = {seat.person_id: _seated(seat) for seat in reversed(seats)}
-    rows = writing.attendances_of(session, meeting.id)
-    served = [(row.id, row.replaces_id) for row in rows]
-    served += [(c.attendance_id, c.replaces_id) for c in writing.changes_of(session, meeting.id)]
-    tied = {key for substitute, regular in served if regular for key in (substitute, regular)}
+    seated_by_person = {seat.person_id: _build_member_attendance(seat) for seat in reversed(seats)}
+    rows = writing.list_attendances(session, meeting.id)
+    substitutions = [(row.id, row.replaces_id) for row in rows]
+    substitutions += [
+        (c.attendance_id, c.replaces_id)
+        for c in writing.list_attendance_changes(session, meeting.id)
+    ]
+    substitution_ids = {
+        attendance_id
+        for substitute, regular in substitutions
+        if regular
+        for attendance_id in (substitute, regular)
+    }
     for row in rows:
-        outside = row.capacity if row.capacity in OUTSIDE else Capacity.GUEST
-        now = wanted.pop(row.person_id, None) or Attendance(capacity=outside)
-        if now.capacity is row.capacity:
+        fallback_capacity = (
+            row.capacity if row.capacity in NON_MEMBER_CAPACITIES else Capacity.GUEST
+        )
+        expected = seated_by_person.pop(row.person_id, None) or Attendance(
+            capacity=fallback_capacity
+        )
+        if expected.capacity is row.capacity:
             continue
-        if row.id in tied or (now.capacity in OUTSIDE and (row.chairs or row.attests)):
+        if row.id in substitution_ids or (
+            expected.capacity in NON_MEMBER_CAPACITIES and (row.chairs or row.attests)
+        ):
             raise DomainError("attendance.still_serves", name=row.person.name)
-        row.capacity, row.member_organisation_id = now.capacity, now.member_organisation_id
-    after = max(row.position for row in rows) + 1
-    for position, row in enumerate(reversed(wanted.values()), start=after):
+        row.capacity, row.member_organisation_id = (
+            expected.capacity,
+            expected.member_organisation_id,
+        )
+    next_position = max(row.position for row in rows) + 1
+    for position, row in enumerate(reversed(seated_by_person.values()), start=next_position):
         row.meeting_id, row.position, row.present = meeting.id, position, False
         session.add(row)
-    note_roster(session, actor, meeting, "attendance", "rättade närvarolistan efter uppdragen")
+    audit_roster_change(
+        session, actor, meeting, "attendance", "rättade närvarolistan efter uppdragen"
+    )
 
 
-def _official(seat: organisation_queries.SeatRow) -> Attendance:
+def _build_official_attendance(seat: organisation_queries.SeatRow) -> Attendance:
     return Attendance(
         person_id=seat.person_id,
         capacity=Capacity.OFFICIAL,
@@ -154,37 +180,42 @@ def _official(seat: organisation_queries.SeatRow) -> Attendance:
     )
 
 
-def _give_duties(people: Sequence[Attendance]) -> None:
+def _assign_default_duties(people: Sequence[Attendance]) -> None:
     """Make the chair, or else the vice chair, lead, and the director take the minutes.
 
     One who has declined leads only when the other one has declined too.
     """
-    for person in sorted((p for p in people if p.capacity in _LEADS), key=_rank)[:1]:
+    for person in sorted(
+        (p for p in people if p.capacity in _CHAIRING_CAPACITIES), key=_chairing_priority
+    )[:1]:
         person.chairs = True
     for person in [p for p in people if p.capacity is Capacity.OFFICIAL and p.present][:1]:
         person.takes_minutes = True
 
 
-def _rank(person: Attendance) -> tuple[bool, int]:
-    return not person.present, _LEADS.index(person.capacity)
+def _chairing_priority(person: Attendance) -> tuple[bool, int]:
+    return not person.present, _CHAIRING_CAPACITIES.index(person.capacity)
 
 
-def _paragraphs(session: Session, meeting: Meeting) -> list[Paragraph]:
+def _build_initial_paragraphs(session: Session, meeting: Meeting) -> list[Paragraph]:
     """Make the §§: one for each item; information under another item becomes part of its text."""
-    made: list[Paragraph] = []
-    summons = agenda_queries.last_document(session, meeting.id)
-    summoned = {
-        sent["id"]: sent["att"] for sent in (summons.data.get("arenden", ()) if summons else ())
+    paragraphs: list[Paragraph] = []
+    summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
+    summoned_clauses = {
+        sent_item["id"]: sent_item["att"]
+        for sent_item in (summons.data.get("arenden", ()) if summons else ())
     }
-    for item in writing.agenda(session, meeting.id):
+    for item in writing.list_agenda_items(session, meeting.id):
         _link_proposal(session, meeting, item)
-        if made and _belongs_above(item):
-            above = made[-1]
+        if paragraphs and _merges_into_previous(item):
+            above = paragraphs[-1]
             heading = {"mellanrubrik": item.heading}
             above.background = above.background.append(heading, *item.background.blocks)
         else:
-            made.append(_paragraph(item, len(made) + 1, summoned.get(item.id)))
-    return made
+            paragraphs.append(
+                _build_paragraph(item, len(paragraphs) + 1, summoned_clauses.get(item.id))
+            )
+    return paragraphs
 
 
 def _link_proposal(session: Session, meeting: Meeting, item: AgendaItem) -> None:
@@ -196,14 +227,16 @@ def _link_proposal(session: Session, meeting: Meeting, item: AgendaItem) -> None
         item.ruling = ruling_to_json(matter.find_worded_ruling([c.text for c in item.clauses]))
 
 
-def _belongs_above(item: AgendaItem) -> bool:
+def _merges_into_previous(item: AgendaItem) -> bool:
     return item.subordinate and item.kind is ItemKind.INFORMATION and not item.clauses
 
 
-def _paragraph(item: AgendaItem, position: int, summoned: list[str] | None) -> Paragraph:
+def _build_paragraph(
+    item: AgendaItem, position: int, summoned_clauses: list[str] | None
+) -> Paragraph:
     proposal, ruling = [clause.text for clause in item.clauses], MatterRuling.from_json(item.ruling)
-    is_changed = summoned != proposal and item.standing is StandingPart.NONE
-    opening = item.standing is StandingPart.OPENING and not item.background
+    is_changed = summoned_clauses != proposal and item.standing is StandingPart.NONE
+    needs_opening_text = item.standing is StandingPart.OPENING and not item.background
     return Paragraph(
         meeting_id=item.meeting_id,
         agenda_item_id=item.id,
@@ -212,11 +245,11 @@ def _paragraph(item: AgendaItem, position: int, summoned: list[str] | None) -> P
         standing=item.standing,
         heading=item.heading,
         case_id=item.case_id,
-        background=sentences.OPENING if opening else item.background,
+        background=sentences.OPENING if needs_opening_text else item.background,
         from_proposal=True,
         draft=draft_from_proposal(proposal, ruling).to_json() if ruling else None,
         ruling=item.ruling,
-        summoned_proposal=summoned if is_changed else None,
+        summoned_proposal=summoned_clauses if is_changed else None,
         clauses=[
             DecisionClause(position=number, text=clause.text)
             for number, clause in enumerate(item.clauses, start=1)
@@ -239,21 +272,21 @@ def close_meeting(
     Raises:
         DomainError: ``minutes.closed_before_opened`` on ``closed_at``; ``minutes.not_open``.
     """
-    minutes = writable(session, meeting)
-    ended = check_closing(meeting, minutes.opened_at, closed_at, closed_on)
-    agenda_services.step(
+    minutes = require_writable(session, meeting)
+    ended_on = resolve_closing_day(meeting, minutes.opened_at, closed_at, closed_on)
+    agenda_services.transition_meeting(
         session,
         actor=actor,
         meeting=meeting,
         event=MeetingEvent.CLOSE,
         sentence=f"avslutade sammanträdet kl. {format_time(closed_at)}",
     )
-    minutes.closed_at, minutes.closed_on = closed_at, ended
-    _write_closing(session, meeting, _closing(meeting, minutes))
+    minutes.closed_at, minutes.closed_on = closed_at, ended_on
+    _write_closing(session, meeting, _format_closing_sentence(meeting, minutes))
     session.flush()
 
 
-def check_closing(
+def resolve_closing_day(
     meeting: Meeting, opened_at: time | None, closed_at: time, closed_on: date | None
 ) -> date | None:
     """Validate the closing time, and return its date if that is not the meeting's day.
@@ -271,29 +304,29 @@ def check_closing(
         raise DomainError("minutes.closed_before_opened", field=field, opened=opened) from None
 
 
-def refuse_ahead(session: Session, *, meeting: Meeting) -> None:
+def refuse_future_closing(session: Session, *, meeting: Meeting) -> None:
     """Refuse a closing time that is in the future.
 
     Raises:
         DomainError: ``minutes.closed_ahead`` on ``closed_at``.
     """
-    minutes, now = writable(session, meeting), clock.local_now()
-    hours = meeting.hours.as_it_was(minutes.opened_at, minutes.closed_at, minutes.closed_on)
-    if minutes.closed_at is not None and hours.ahead(now):
-        at = f"{now.date().isoformat()} kl. {format_time(now.time())}"
-        raise DomainError("minutes.closed_ahead", field="closed_at", now=at)
+    minutes, now = require_writable(session, meeting), clock.local_now()
+    hours = meeting.hours.with_actual_times(minutes.opened_at, minutes.closed_at, minutes.closed_on)
+    if minutes.closed_at is not None and hours.ends_after(now):
+        now_text = f"{now.date().isoformat()} kl. {format_time(now.time())}"
+        raise DomainError("minutes.closed_ahead", field="closed_at", now=now_text)
 
 
-def _closing(meeting: Meeting, minutes: Minutes) -> str:
+def _format_closing_sentence(meeting: Meeting, minutes: Minutes) -> str:
     """Return the minutes' sentence on the closing; empty while the meeting goes on."""
     if minutes.closed_at is None:
         return ""
-    hours = meeting.hours.as_it_was(minutes.opened_at, minutes.closed_at, minutes.closed_on)
+    hours = meeting.hours.with_actual_times(minutes.opened_at, minutes.closed_at, minutes.closed_on)
     return sentences.closing_sentence(minutes.closed_at, hours.other_day)
 
 
 def _write_closing(session: Session, meeting: Meeting, sentence: str) -> None:
-    paragraphs = queries.paragraphs_of(session, meeting.id)
+    paragraphs = queries.list_paragraphs(session, meeting.id)
     last = next((p for p in paragraphs if p.standing is StandingPart.CLOSING), None)
     if last is not None and not last.background:
         last.background = sentence
@@ -301,13 +334,15 @@ def _write_closing(session: Session, meeting: Meeting, sentence: str) -> None:
         paragraphs[-1].notes = paragraphs[-1].notes.append({"stycke": sentence})
 
 
-def _rewrite_closing(session: Session, meeting: Meeting, told: str, now: str) -> None:
-    for row in queries.paragraphs_of(session, meeting.id):
-        if told in f"{row.background}\n{row.notes}" and not frozen.has_immediate_version(
+def _rewrite_closing(
+    session: Session, meeting: Meeting, old_sentence: str, new_sentence: str
+) -> None:
+    for row in queries.list_paragraphs(session, meeting.id):
+        if old_sentence in f"{row.background}\n{row.notes}" and not frozen.has_immediate_version(
             session, row.id
         ):
-            row.background = row.background.replace(told, now)
-            row.notes = row.notes.replace(told, now)
+            row.background = row.background.replace(old_sentence, new_sentence)
+            row.notes = row.notes.replace(old_sentence, new_sentence)
 
 
 def set_times(
@@ -328,21 +363,23 @@ def set_times(
     Raises:
         DomainError: ``minutes.closed_before_opened`` on ``closed_at``; ``minutes.not_open``.
     """
-    minutes = writable(session, meeting)
+    minutes = require_writable(session, meeting)
     before = (minutes.opened_at, minutes.closed_at, minutes.closed_on, minutes.place)
-    ended, day = minutes.closed_at, minutes.closed_on
-    if ended is not None:
-        ended = closed_at or ended
-        day = check_closing(meeting, opened_at or minutes.opened_at, ended, closed_on)
-    after = (opened_at or minutes.opened_at, ended, day, place.strip())
+    closing_time, closing_day = minutes.closed_at, minutes.closed_on
+    if closing_time is not None:
+        closing_time = closed_at or closing_time
+        closing_day = resolve_closing_day(
+            meeting, opened_at or minutes.opened_at, closing_time, closed_on
+        )
+    after = (opened_at or minutes.opened_at, closing_time, closing_day, place.strip())
     if before == after:
         return
-    told = _closing(meeting, minutes)
+    old_sentence = _format_closing_sentence(meeting, minutes)
     minutes.opened_at, minutes.closed_at, minutes.closed_on, minutes.place = after
-    if told:
-        _rewrite_closing(session, meeting, told, _closing(meeting, minutes))
+    if old_sentence:
+        _rewrite_closing(session, meeting, old_sentence, _format_closing_sentence(meeting, minutes))
     sentence = "ändrade sammanträdets tid eller plats i protokollet"
-    note(session, actor, meeting, "set_times", sentence)
+    record_audit(session, actor, meeting, "set_times", sentence)
 
 
 def adjourn(
@@ -360,40 +397,50 @@ def adjourn(
         DomainError: ``break.backwards``, ``break.before_opening``, ``break.after_closing`` or
             ``break.overlaps`` on the field that is wrong; ``minutes.not_open``.
     """
-    minutes = writable(session, meeting)
-    paragraph = open_paragraph(session, meeting, paragraph_id)
-    made = Adjournment(
+    minutes = require_writable(session, meeting)
+    paragraph = get_editable_paragraph(session, meeting, paragraph_id)
+    adjournment = Adjournment(
         meeting_id=meeting.id, paragraph_id=paragraph.id, starts_at=starts_at, ends_at=ends_at
     )
-    _check(session, meeting, minutes, made)
-    session.add(made)
-    note(session, actor, paragraph, "adjourned", f"antecknade ajourneringen {_words(made)}")
-    return made
-
-
-def _check(session: Session, meeting: Meeting, minutes: Minutes, made: Adjournment) -> None:
-    present = writing.adjournments(session, minutes.meeting_id)
-    fault = outcomes.break_fault(
-        meeting.hours.as_it_was(minutes.opened_at, minutes.closed_at, minutes.closed_on),
-        _break(made),
-        ended=minutes.closed_at is not None,
-        others=[_break(one) for one in present],
+    _validate_adjournment(session, meeting, minutes, adjournment)
+    session.add(adjournment)
+    record_audit(
+        session,
+        actor,
+        paragraph,
+        "adjourned",
+        f"antecknade ajourneringen {_format_adjournment(adjournment)}",
     )
-    if fault:
+    return adjournment
+
+
+def _validate_adjournment(
+    session: Session, meeting: Meeting, minutes: Minutes, adjournment: Adjournment
+) -> None:
+    existing = writing.list_adjournments(session, minutes.meeting_id)
+    error_code = outcomes.check_break(
+        meeting.hours.with_actual_times(minutes.opened_at, minutes.closed_at, minutes.closed_on),
+        _to_break(adjournment),
+        ended=minutes.closed_at is not None,
+        others=[_to_break(other) for other in existing],
+    )
+    if error_code:
         raise DomainError(
-            fault,
-            field="starts_at" if fault in {"break.before_opening", "break.overlaps"} else "ends_at",
+            error_code,
+            field="starts_at"
+            if error_code in {"break.before_opening", "break.overlaps"}
+            else "ends_at",
             opened=format_time(minutes.opened_at) if minutes.opened_at else "",
             closed=format_time(minutes.closed_at) if minutes.closed_at else "",
         )
 
 
-def _break(row: Adjournment) -> Break:
+def _to_break(row: Adjournment) -> Break:
     return Break(0, 0, row.starts_at, row.ends_at)
 
 
-def _words(row: Adjournment) -> str:
-    return outcomes.break_words(_break(row))
+def _format_adjournment(row: Adjournment) -> str:
+    return outcomes.format_break(_to_break(row))
 
 
 def remove_adjournment(
@@ -405,16 +452,22 @@ def remove_adjournment(
         NotFound: when it is another meeting's.
         DomainError: ``minutes.not_open``.
     """
-    writable(session, meeting)
-    found = session.get(Adjournment, adjournment_id)
-    if found is None or found.meeting_id != meeting.id:
+    require_writable(session, meeting)
+    adjournment = session.get(Adjournment, adjournment_id)
+    if adjournment is None or adjournment.meeting_id != meeting.id:
         raise NotFound
-    paragraph = open_paragraph(session, meeting, found.paragraph_id)
-    session.delete(found)
-    note(session, actor, paragraph, "break_removed", f"tog bort ajourneringen {_words(found)}")
+    paragraph = get_editable_paragraph(session, meeting, adjournment.paragraph_id)
+    session.delete(adjournment)
+    record_audit(
+        session,
+        actor,
+        paragraph,
+        "break_removed",
+        f"tog bort ajourneringen {_format_adjournment(adjournment)}",
+    )
 
 
-(_PROPOSED,) = agenda.usual_proposal(StandingPart.ATTESTERS, "")
+(_PROPOSED,) = agenda.default_proposal(StandingPart.ATTESTERS, "")
 
 
 def set_duties(
@@ -437,23 +490,27 @@ def set_duties(
     Raises:
         DomainError: on ``chair``, ``secretary`` or ``attesters`` (rule ATT: nobody signs twice).
     """
-    minutes = writable(session, meeting)
-    rows = {row.id: row for row in writing.attendances_of(session, meeting.id)}
-    attesters = [rows[key] for key in dict.fromkeys(attester_ids) if key in rows]
+    minutes = require_writable(session, meeting)
+    rows = {row.id: row for row in writing.list_attendances(session, meeting.id)}
+    attesters = [
+        rows[attendance_id]
+        for attendance_id in dict.fromkeys(attester_ids)
+        if attendance_id in rows
+    ]
     chair, secretary = rows.get(chair_id or 0), rows.get(secretary_id or 0)
     _check_duties(chair, secretary, attesters)
     if attestation_on is not None and attestation_on < meeting.held_on:
         raise DomainError("minutes.attested_before", field="attestation_on")
-    told = _Attesting.of(minutes, [row for row in rows.values() if row.attests])
+    old_wording = _AttesterWording.of(minutes, [row for row in rows.values() if row.attests])
     for row in rows.values():
         row.chairs, row.takes_minutes = row is chair, row is secretary
         row.attests = row in attesters
     minutes.attestation_place = attestation_place.strip()
     minutes.attestation_on, minutes.attestation_time = attestation_on, attestation_time
     if attesters:
-        _write_attesters(session, meeting, told, _Attesting.of(minutes, attesters))
+        _write_attesters(session, meeting, old_wording, _AttesterWording.of(minutes, attesters))
     sentence = "angav ordförande, sekreterare och justerare"
-    note_roster(session, actor, meeting, "duties", sentence)
+    audit_roster_change(session, actor, meeting, "duties", sentence)
 
 
 def _check_duties(
@@ -476,14 +533,14 @@ def _comes_later(row: Attendance) -> bool:
     return any(c.kind in {ChangeKind.ARRIVED, ChangeKind.PRESENT} for c in row.changes)
 
 
-class _Attesting(NamedTuple):
+class _AttesterWording(NamedTuple):
     """The wording of the § where attesters are elected: who, and when they attest."""
 
     clause: str
     background: str
 
     @classmethod
-    def of(cls, minutes: Minutes, attesters: Sequence[Attendance]) -> _Attesting:
+    def of(cls, minutes: Minutes, attesters: Sequence[Attendance]) -> _AttesterWording:
         """Return the words for these people, and for the time and place of the minutes."""
         names = [row.person.name for row in attesters]
         return cls(
@@ -494,21 +551,29 @@ class _Attesting(NamedTuple):
         )
 
 
-def _write_attesters(session: Session, meeting: Meeting, told: _Attesting, now: _Attesting) -> None:
+def _write_attesters(
+    session: Session, meeting: Meeting, old_wording: _AttesterWording, new_wording: _AttesterWording
+) -> None:
     """Update the attesters' § where it still has the proposed or earlier generated wording."""
-    for row in queries.paragraphs_of(session, meeting.id):
+    for row in queries.list_paragraphs(session, meeting.id):
         if row.standing is not StandingPart.ATTESTERS:
             continue
-        clauses = list_typed(session, row)
-        words = {_PROPOSED, told.clause}
-        wanted = [now.clause if text in words else text for text in clauses]
-        own = row.from_proposal or words.intersection(clauses)
-        if own and not frozen.has_immediate_version(session, row.id):
-            wanted = wanted if now.clause in wanted else [now.clause]
-            if clauses != wanted:
-                rewrite_typed(session, row, wanted)
-            proposed = row.agenda_item.background if row.agenda_item and row.from_proposal else ""
-            if row.background in {"", proposed}:
-                row.background = now.background
-            elif told.background:  # what somebody has written around it stays
-                row.background = row.background.replace(told.background, now.background)
+        clauses = list_typed_clauses(session, row)
+        generated_clauses = {_PROPOSED, old_wording.clause}
+        new_clauses = [
+            new_wording.clause if text in generated_clauses else text for text in clauses
+        ]
+        is_generated = row.from_proposal or generated_clauses.intersection(clauses)
+        if is_generated and not frozen.has_immediate_version(session, row.id):
+            new_clauses = new_clauses if new_wording.clause in new_clauses else [new_wording.clause]
+            if clauses != new_clauses:
+                replace_typed_clauses(session, row, new_clauses)
+            proposed_background = (
+                row.agenda_item.background if row.agenda_item and row.from_proposal else ""
+            )
+            if row.background in {"", proposed_background}:
+                row.background = new_wording.background
+            elif old_wording.background:  # what somebody has written around it stays
+                row.background = row.background.replace(
+                    old_wording.background, new_wording.background
+                )

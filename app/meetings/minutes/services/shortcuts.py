@@ -14,8 +14,8 @@ from app.meetings.minutes.domain import shortcuts
 from app.meetings.minutes.domain.shortcuts import Shortcut
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services import outcomes
-from app.meetings.minutes.services.access import note, writable
-from app.meetings.minutes.services.decisions import open_decision
+from app.meetings.minutes.services.access import record_audit, require_writable
+from app.meetings.minutes.services.decisions import lock_decision_for_edit
 from app.meetings.minutes.services.session import set_duties
 
 if TYPE_CHECKING:
@@ -30,11 +30,11 @@ def apply_shortcut(
     Raises:
         DomainError: ``minutes.shortcut_outdated``; ``minutes.not_open``.
     """
-    row, facts, paragraph = open_decision(session, meeting, paragraph_id)
+    row, facts, paragraph = lock_decision_for_edit(session, meeting, paragraph_id)
     if shortcuts.find_shortcut(facts, paragraph) is not shortcut:
         raise DomainError("minutes.shortcut_outdated", label=paragraph.label)
     if shortcut is Shortcut.AS_PROPOSED:
-        outcomes.approve(session, actor=actor, meeting=meeting, paragraph_id=paragraph_id)
+        outcomes.approve_decision(session, actor=actor, meeting=meeting, paragraph_id=paragraph_id)
     elif shortcut is Shortcut.NOTED:
         outcomes.set_outcome(
             session, actor=actor, meeting=meeting, paragraph_id=paragraph_id, outcome=Outcome.NOTED
@@ -43,36 +43,36 @@ def apply_shortcut(
         if shortcut is Shortcut.NO_QUESTIONS:
             row.background = shortcuts.NO_OTHER_QUESTIONS
         row.from_proposal = False
-        note(session, actor, row, "saved", f"skrev i paragrafen ”{row.heading}”")
+        record_audit(session, actor, row, "saved", f"skrev i paragrafen ”{row.heading}”")
 
 
 def apply_shortcuts(
     session: Session, *, actor: Actor, meeting: Meeting, paragraph_ids: Container[int]
 ) -> list[int]:
     """Apply one-click outcomes to the given §§ that still have one; return their ids."""
-    writable(session, meeting)
-    facts = queries.minutes_whole(session, meeting.id)
-    finished = []
+    require_writable(session, meeting)
+    facts = queries.load_minutes(session, meeting.id)
+    finished_ids = []
     for paragraph in facts.paragraphs:
         shortcut = shortcuts.find_shortcut(facts, paragraph)
         if shortcut and paragraph.id in paragraph_ids:
             apply_shortcut(
                 session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, shortcut=shortcut
             )
-            finished.append(paragraph.id)
-    return finished
+            finished_ids.append(paragraph.id)
+    return finished_ids
 
 
-def take_back(
+def undo_shortcuts(
     session: Session, *, actor: Actor, meeting: Meeting, paragraph_ids: Iterable[int]
 ) -> None:
     """Undo the one-click outcomes of some §§; one that has been edited since is left alone."""
-    writable(session, meeting)
-    facts = queries.minutes_whole(session, meeting.id)
+    require_writable(session, meeting)
+    facts = queries.load_minutes(session, meeting.id)
     for paragraph in filter(None, map(facts.paragraph, paragraph_ids)):
-        if shortcuts.may_take_back(paragraph):
+        if shortcuts.can_undo_shortcut(paragraph):
             outcomes.undo_finding(session, actor=actor, meeting=meeting, paragraph_id=paragraph.id)
-            queries.paragraph(session, paragraph.id).from_proposal = True
+            queries.get_paragraph(session, paragraph.id).from_proposal = True
 
 
 def choose_attesters(
@@ -83,8 +83,8 @@ def choose_attesters(
     Raises:
         DomainError: as :func:`set_duties`.
     """
-    writable(session, meeting)
-    facts = queries.minutes_whole(session, meeting.id)
+    require_writable(session, meeting)
+    facts = queries.load_minutes(session, meeting.id)
     set_duties(
         session,
         actor=actor,

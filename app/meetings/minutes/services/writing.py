@@ -18,18 +18,27 @@ from app.kernel.database import audit_log, editing
 from app.kernel.text.cleaning import split_att_clauses
 from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemKind, StandingPart
-from app.meetings.agenda.domain.agenda import clean_heading, moved
+from app.meetings.agenda.domain.agenda import move_in_order, strip_heading_number
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain.decision import decide, with_ruling
-from app.meetings.minutes.domain.sentences import APPROVE_AGENDA, additions, agenda_clause
+from app.meetings.minutes.domain.decision import compute_decision, with_ruling
+from app.meetings.minutes.domain.sentences import (
+    APPROVE_AGENDA,
+    agenda_clause,
+    list_added_paragraphs,
+)
 from app.meetings.minutes.models import Paragraph, UnsavedText
 from app.meetings.minutes.queries import whole, writing
-from app.meetings.minutes.services.access import note, open_paragraph, paragraph_leaving, writable
+from app.meetings.minutes.services.access import (
+    get_editable_paragraph,
+    paragraph_leaving,
+    record_audit,
+    require_writable,
+)
 from app.meetings.minutes.services.decisions import (
     LockedMinutes,
-    list_typed,
-    open_decision,
-    rewrite_typed,
+    list_typed_clauses,
+    lock_decision_for_edit,
+    replace_typed_clauses,
     store_decision,
     write_clauses,
 )
@@ -37,7 +46,7 @@ from app.meetings.minutes.services.decisions import (
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
-_SAME_SITTING = timedelta(minutes=15)
+_EDITING_SESSION_LENGTH = timedelta(minutes=15)
 
 
 def save_paragraph(
@@ -73,36 +82,42 @@ def save_paragraph(
         DomainError: ``minutes.heading_missing`` on ``heading``; ``decision.set_by_motion``;
             ``minutes.not_open``.
     """
-    row, facts, stored = open_decision(session, meeting, paragraph_id, locked)
+    row, facts, stored = lock_decision_for_edit(session, meeting, paragraph_id, locked)
     if not heading.strip():
         raise DomainError("minutes.heading_missing", field="heading")
     values: dict[str, object] = {
-        "heading": clean_heading(heading),
+        "heading": strip_heading_number(heading),
         "background": background.strip(),
         "notes": notes.strip(),
         "dispatch_to": dispatch_to.strip(),
         "kind": kind or row.kind,
     }
-    decision, typed = decide(facts, stored), _split(clauses, keys)
-    shown = [clause.key or 0 for clause in decision.typed]
-    draft = stored.draft.with_typed(typed, shown=shown, additional=decision.replaces_all)
-    texts = editing.pair_clauses((text for _, text in typed), (c.text for c in decision.typed))
+    decision, typed_clauses = compute_decision(facts, stored), _split_pasted_clauses(clauses, keys)
+    shown_keys = [clause.key or 0 for clause in decision.typed]
+    draft = stored.draft.with_typed(
+        typed_clauses, shown_keys=shown_keys, additional=decision.replaces_all
+    )
+    texts = editing.pair_clauses(
+        (text for _, text in typed_clauses), (c.text for c in decision.typed)
+    )
     if ruling or remove_ruling:
         draft = with_ruling(draft, decision, ruling)
         texts.append(("", "Beslut", _format_ruling(ruling), _format_ruling(decision.ruling)))
     if draft != stored.draft:
         values["draft"] = draft.to_json()
-    earlier = editing.save(session, row, values, version=version, labels=_LABELS, texts=texts)
+    saved_changes = editing.save(session, row, values, version=version, labels=_LABELS, texts=texts)
     touched = row.from_proposal and (confirmed or draft != stored.draft)
     if touched:
         row.from_proposal = False
     store_decision(session, row, draft, facts=facts)
-    if earlier or touched:
-        _note_once(session, actor, row, earlier["replaced"] if earlier else [])
+    if saved_changes or touched:
+        _audit_save_once(session, actor, row, saved_changes["replaced"] if saved_changes else [])
     return row
 
 
-def _split(texts: Iterable[str], keys: Iterable[int | None]) -> list[tuple[int | None, str]]:
+def _split_pasted_clauses(
+    texts: Iterable[str], keys: Iterable[int | None]
+) -> list[tuple[int | None, str]]:
     """Split several att-satser that were pasted into one field; the first keeps its key."""
     return [
         (None if index else key, clause)
@@ -123,7 +138,7 @@ _LABELS = {
 }
 
 
-def _note_once(
+def _audit_save_once(
     session: Session,
     actor: Actor | None,
     paragraph: Paragraph,
@@ -133,12 +148,15 @@ def _note_once(
 
     The entry keeps the replaced text, so that nothing that somebody else wrote is lost.
     """
-    own = ("minutes.saved", actor.user_id if actor else None)
+    own_save = ("minutes.saved", actor.user_id if actor else None)
     for latest in audit_log.list_entries(session, paragraph, limit=1):
-        if (latest.action, latest.user_id) == own and clock.now() - latest.at < _SAME_SITTING:
+        if (
+            latest.action,
+            latest.user_id,
+        ) == own_save and clock.now() - latest.at < _EDITING_SESSION_LENGTH:
             return
     sentence = f"skrev i paragrafen ”{paragraph.heading}”"
-    note(session, actor, paragraph, "saved", sentence, replaced=replaced)
+    record_audit(session, actor, paragraph, "saved", sentence, replaced=replaced)
 
 
 def add_paragraph(
@@ -157,25 +175,27 @@ def add_paragraph(
     Raises:
         DomainError: ``minutes.heading_missing`` on ``heading``; ``minutes.not_open``.
     """
-    writable(session, meeting)
+    require_writable(session, meeting)
     if not heading.strip():
         raise DomainError("minutes.heading_missing", field="heading")
-    rows = queries.paragraphs_of(session, meeting.id)
+    rows = queries.list_paragraphs(session, meeting.id)
     ids = [row.id for row in rows]
-    at = ids.index(after_id) + 1 if after_id in ids else len(rows)
-    at = max(at, sum(row.number is not None for row in rows))
-    made = Paragraph(
+    index = ids.index(after_id) + 1 if after_id in ids else len(rows)
+    index = max(index, sum(row.number is not None for row in rows))
+    paragraph = Paragraph(
         meeting_id=meeting.id,
-        position=at + 1,
+        position=index + 1,
         kind=kind,
-        heading=clean_heading(heading),
+        heading=strip_heading_number(heading),
         from_proposal=False,
     )
-    session.add(made)
+    session.add(paragraph)
     session.flush()
-    _write_order(session, [*ids[:at], made.id, *ids[at:]])
-    note(session, actor, meeting, "paragraph_added", f"lade till paragrafen ”{made.heading}”")
-    return made
+    _write_order(session, [*ids[:index], paragraph.id, *ids[index:]])
+    record_audit(
+        session, actor, meeting, "paragraph_added", f"lade till paragrafen ”{paragraph.heading}”"
+    )
+    return paragraph
 
 
 def move_paragraph(
@@ -186,19 +206,19 @@ def move_paragraph(
     Raises:
         DomainError: ``minutes.numbered`` once it has its number; ``minutes.breaks_attendance``.
     """
-    writable(session, meeting)
-    paragraph = open_paragraph(session, meeting, paragraph_id)
-    rows = {row.id: row for row in queries.paragraphs_of(session, meeting.id)}
+    require_writable(session, meeting)
+    paragraph = get_editable_paragraph(session, meeting, paragraph_id)
+    rows = {row.id: row for row in queries.list_paragraphs(session, meeting.id)}
     if paragraph.number is not None:
         raise DomainError("minutes.numbered")
-    numbered = [key for key, row in rows.items() if row.number is not None]
-    free = [key for key, row in rows.items() if row.number is None]
-    order = (*numbered, *moved(free, paragraph.id, step))
+    numbered_ids = [row_id for row_id, row in rows.items() if row.number is not None]
+    movable_ids = [row_id for row_id, row in rows.items() if row.number is None]
+    order = (*numbered_ids, *move_in_order(movable_ids, paragraph.id, step))
     if order == tuple(rows):
         return
-    _check_spans(session, meeting, order)
+    _require_spans_stay_ordered(session, meeting, order)
     _write_order(session, order)
-    note(session, actor, meeting, "paragraph_moved", f"flyttade ”{paragraph.heading}”")
+    record_audit(session, actor, meeting, "paragraph_moved", f"flyttade ”{paragraph.heading}”")
 
 
 def _write_order(session: Session, order: Sequence[int]) -> None:
@@ -211,10 +231,10 @@ def _write_order(session: Session, order: Sequence[int]) -> None:
         )
 
 
-def _check_spans(session: Session, meeting: Meeting, order: Sequence[int]) -> None:
-    for change in writing.changes_of(session, meeting.id):
-        last = change.to_paragraph_id
-        if last is not None and order.index(last) < order.index(change.from_paragraph_id):
+def _require_spans_stay_ordered(session: Session, meeting: Meeting, order: Sequence[int]) -> None:
+    for change in writing.list_attendance_changes(session, meeting.id):
+        last_id = change.to_paragraph_id
+        if last_id is not None and order.index(last_id) < order.index(change.from_paragraph_id):
             raise DomainError("minutes.breaks_attendance")
 
 
@@ -227,16 +247,19 @@ def remove_paragraph(
         DomainError: ``minutes.numbered``, ``minutes.used_in_attendance``, ``minutes.has_break``,
             ``minutes.used_in_deliberations``, or what somebody who needs the § refuses with.
     """
-    writable(session, meeting)
-    paragraph = open_paragraph(session, meeting, paragraph_id)
+    require_writable(session, meeting)
+    paragraph = get_editable_paragraph(session, meeting, paragraph_id)
     if paragraph.number is not None:
         raise DomainError("minutes.numbered")
-    changes = writing.changes_of(session, meeting.id)
+    changes = writing.list_attendance_changes(session, meeting.id)
     if any(paragraph.id in {c.from_paragraph_id, c.to_paragraph_id} for c in changes):
         raise DomainError("minutes.used_in_attendance")
-    if any(one.paragraph_id == paragraph.id for one in writing.adjournments(session, meeting.id)):
+    if any(
+        adjournment.paragraph_id == paragraph.id
+        for adjournment in writing.list_adjournments(session, meeting.id)
+    ):
         raise DomainError("minutes.has_break")
-    if whole.happened_at(session, paragraph.id):
+    if whole.has_any_act(session, paragraph.id):
         raise DomainError("minutes.used_in_deliberations")
     paragraph_leaving(session, paragraph.id)
     audit_log.record(
@@ -260,12 +283,12 @@ def remove_paragraph(
     case_id = paragraph.case_id
     session.delete(paragraph)
     session.flush()
-    rows = queries.paragraphs_of(session, meeting.id)
+    rows = queries.list_paragraphs(session, meeting.id)
     _write_order(session, [row.id for row in rows])
-    agenda_services.update_case(session, actor=actor, case_id=case_id)
+    agenda_services.notify_case_of_agenda_change(session, actor=actor, case_id=case_id)
 
 
-def put_back_paragraph(
+def restore_paragraph(
     session: Session, actor: Actor, meeting: Meeting, entry: audit_log.AuditEntry
 ) -> None:
     """Recreate a removed § from its audit entry.
@@ -273,54 +296,65 @@ def put_back_paragraph(
     Raises:
         DomainError: ``minutes.not_open``.
     """
-    kept = entry.details
-    kind = ItemKind(kept.get("kind", ItemKind.DECISION))
-    made = add_paragraph(session, actor=actor, meeting=meeting, heading=kept["heading"], kind=kind)
+    details = entry.details
+    kind = ItemKind(details.get("kind", ItemKind.DECISION))
+    paragraph = add_paragraph(
+        session, actor=actor, meeting=meeting, heading=details["heading"], kind=kind
+    )
     for name in _LABELS:
-        setattr(made, name, kept[name])
-    write_clauses(made, kept["clauses"])
-    made.marked_up = kept.get("marked_up", False)
-    made.notes_marked_up = kept.get("notes_marked_up", False)
-    made.background_blocks = kept.get("background_blocks")
-    made.notes_blocks = kept.get("notes_blocks")
-    made.case_id = kept.get("case_id")
-    taken = {row.agenda_item_id for row in queries.paragraphs_of(session, meeting.id)}
-    on_agenda = {item.id for item in writing.agenda(session, meeting.id)}
-    if kept.get("agenda_item_id") in on_agenda - taken:
-        made.agenda_item_id = kept["agenda_item_id"]
-    made.draft = kept.get("draft")
-    store_decision(session, made)
+        setattr(paragraph, name, details[name])
+    write_clauses(paragraph, details["clauses"])
+    paragraph.marked_up = details.get("marked_up", False)
+    paragraph.notes_marked_up = details.get("notes_marked_up", False)
+    paragraph.background_blocks = details.get("background_blocks")
+    paragraph.notes_blocks = details.get("notes_blocks")
+    paragraph.case_id = details.get("case_id")
+    used_item_ids = {row.agenda_item_id for row in queries.list_paragraphs(session, meeting.id)}
+    agenda_item_ids = {item.id for item in writing.list_agenda_items(session, meeting.id)}
+    if details.get("agenda_item_id") in agenda_item_ids - used_item_ids:
+        paragraph.agenda_item_id = details["agenda_item_id"]
+    paragraph.draft = details.get("draft")
+    store_decision(session, paragraph)
 
 
-def name_additions(session: Session, *, actor: Actor | None, meeting: Meeting) -> Paragraph:
+def write_additions_to_agenda_decision(
+    session: Session, *, actor: Actor | None, meeting: Meeting
+) -> Paragraph:
     """Rewrite the decision on the agenda so that it names every § added at the meeting.
 
     Raises:
         DomainError: ``minutes.no_agenda_paragraph``, ``minutes.no_additions``.
     """
-    writable(session, meeting)
-    facts = queries.minutes_whole(session, meeting.id)
-    agenda = next((p for p in facts.paragraphs if p.standing is StandingPart.AGENDA), None)
-    if agenda is None:
+    require_writable(session, meeting)
+    facts = queries.load_minutes(session, meeting.id)
+    agenda_paragraph = next(
+        (p for p in facts.paragraphs if p.standing is StandingPart.AGENDA), None
+    )
+    if agenda_paragraph is None:
         raise DomainError("minutes.no_agenda_paragraph")
-    added = additions(facts.paragraphs)
+    added = list_added_paragraphs(facts.paragraphs)
     if not added:
         raise DomainError("minutes.no_additions")
     clause = agenda_clause(added, facts.paragraphs)
-    row = open_paragraph(session, meeting, agenda.id)
-    typed = list_typed(session, row)
-    kept = [text for text in typed if not text.startswith(APPROVE_AGENDA)]
-    rewrite_typed(session, row, [clause, *kept])
+    row = get_editable_paragraph(session, meeting, agenda_paragraph.id)
+    typed_clauses = list_typed_clauses(session, row)
+    other_clauses = [text for text in typed_clauses if not text.startswith(APPROVE_AGENDA)]
+    replace_typed_clauses(session, row, [clause, *other_clauses])
     row.from_proposal = False
-    _note_once(session, actor, row, [("Att-sats", text) for text in typed if text not in kept])
+    _audit_save_once(
+        session,
+        actor,
+        row,
+        [("Att-sats", text) for text in typed_clauses if text not in other_clauses],
+    )
     return row
 
 
-def keep_unsaved(session: Session, *, actor: Actor, paragraph_id: int, text: str) -> None:
+def store_unsaved_text(session: Session, *, actor: Actor, paragraph_id: int, text: str) -> None:
     """Store text that a user could not save in a §, replacing their earlier one."""
     if not text.strip():
         return
-    forget_unsaved(session, actor=actor, paragraph_id=paragraph_id)
+    delete_own_unsaved_text(session, actor=actor, paragraph_id=paragraph_id)
     session.add(
         UnsavedText(
             paragraph_id=paragraph_id,
@@ -333,32 +367,38 @@ def keep_unsaved(session: Session, *, actor: Actor, paragraph_id: int, text: str
     session.flush()
 
 
-def forget_unsaved(session: Session, *, actor: Actor, paragraph_id: int) -> None:
+def delete_own_unsaved_text(session: Session, *, actor: Actor, paragraph_id: int) -> None:
     """Delete the user's unsaved text for a §, once they have saved it."""
-    own = (UnsavedText.paragraph_id == paragraph_id, UnsavedText.user_id == actor.user_id)
-    session.execute(delete(UnsavedText).where(*own))
+    conditions = (UnsavedText.paragraph_id == paragraph_id, UnsavedText.user_id == actor.user_id)
+    session.execute(delete(UnsavedText).where(*conditions))
 
 
-def dismiss(session: Session, *, actor: Actor, meeting: Meeting, unsaved_id: int) -> None:
+def dismiss_unsaved_text(
+    session: Session, *, actor: Actor, meeting: Meeting, unsaved_id: int
+) -> None:
     """Discard an unsaved text and log it; does nothing if it is already gone."""
-    for one in queries.unsaved(session, meeting.id):
-        if one.id == unsaved_id:
-            session.delete(one)
-            sentence = f"tog bort osparad text av {one.written_by}"
-            note(
+    for unsaved_text in queries.list_unsaved_texts(session, meeting.id):
+        if unsaved_text.id == unsaved_id:
+            session.delete(unsaved_text)
+            sentence = f"tog bort osparad text av {unsaved_text.written_by}"
+            record_audit(
                 session,
                 actor,
-                session.get_one(Paragraph, one.paragraph_id),
+                session.get_one(Paragraph, unsaved_text.paragraph_id),
                 "unsaved_dismissed",
                 sentence,
-                text=one.text,
+                text=unsaved_text.text,
             )
 
 
-def follow(session: Session, meeting_id: int, anew: Callable[[str], str]) -> None:
+def on_previous_meeting_changed(
+    session: Session, meeting_id: int, update_clause: Callable[[str], str]
+) -> None:
     """Update the default att-sats on the previous minutes with ``update_clause``."""
-    for paragraph in queries.paragraphs_of(session, meeting_id):
+    for paragraph in queries.list_paragraphs(session, meeting_id):
         if paragraph.standing is not StandingPart.PREVIOUS_MINUTES:
             continue
-        if any(anew(text) != text for text in paragraph.texts):
-            rewrite_typed(session, paragraph, [*map(anew, list_typed(session, paragraph))])
+        if any(update_clause(text) != text for text in paragraph.texts):
+            replace_typed_clauses(
+                session, paragraph, [*map(update_clause, list_typed_clauses(session, paragraph))]
+            )

@@ -13,9 +13,23 @@ from reportlab.pdfgen.canvas import Canvas
 
 from app.kernel.core import clock
 from app.kernel.text.swedish import format_day
-from app.meetings.packets.documents import BODY, BOLD, MARGIN, block, finished, new_canvas, shown
-from app.meetings.packets.documents.joining import About, Joiner, Link, Source, opened
-from app.meetings.packets.domain import Contents, Mark, PacketChapter, first_pages, marks
+from app.meetings.packets.documents import (
+    BODY,
+    BOLD,
+    MARGIN,
+    draw_wrapped_text,
+    finish_pdf,
+    new_canvas,
+    replace_unsupported_chars,
+)
+from app.meetings.packets.documents.joining import Joiner, Link, PdfMetadata, Source, parse_pdf
+from app.meetings.packets.domain import (
+    Bookmark,
+    Contents,
+    PacketChapter,
+    build_bookmarks,
+    first_pages,
+)
 
 _WIDTH, _HEIGHT = A4
 _RIGHT = _WIDTH - MARGIN
@@ -25,7 +39,7 @@ _SIZE = 10.5  # of the contents
 
 
 @dataclass(slots=True)
-class Front:
+class FrontPages:
     """The cover and table of contents as a PDF, with the links of its lines."""
 
     content: bytes = b""
@@ -33,82 +47,90 @@ class Front:
     links: dict[int, list[Link]] = field(default_factory=dict)
 
 
-def front(contents: Contents, places: Iterable[Mark], *, made_at: datetime) -> Front:
+def render_front_pages(
+    contents: Contents, bookmarks: Iterable[Bookmark], *, made_at: datetime
+) -> FrontPages:
     """Render the cover and table of contents; ``made_at`` is printed in the footer."""
     canvas = new_canvas()
-    made = Front()
-    y = _head(canvas, contents, made_at)
-    for mark in places:
-        y = _row(canvas, made, mark, y, BOLD, MARGIN)
-        for below in mark.children:
-            y = _row(canvas, made, below, y, BODY, MARGIN + _INDENT)
-    made.pages += 1
-    made.content = finished(canvas)
-    return made
+    front_pages = FrontPages()
+    y = _draw_heading(canvas, contents, made_at)
+    for mark in bookmarks:
+        y = _draw_contents_line(canvas, front_pages, mark, y, BOLD, MARGIN)
+        for child in mark.children:
+            y = _draw_contents_line(canvas, front_pages, child, y, BODY, MARGIN + _INDENT)
+    front_pages.pages += 1
+    front_pages.content = finish_pdf(canvas)
+    return front_pages
 
 
-def _head(canvas: Canvas, contents: Contents, made_at: datetime) -> float:
+def _draw_heading(canvas: Canvas, contents: Contents, made_at: datetime) -> float:
     """Draw the meeting's name, time and place, and return the y where the contents begin."""
     canvas.setFont(BODY, 11)
-    canvas.drawString(MARGIN, _HEIGHT - MARGIN - 8, shown(contents.association))
+    canvas.drawString(MARGIN, _HEIGHT - MARGIN - 8, replace_unsupported_chars(contents.association))
     y = _HEIGHT - MARGIN - 62
-    y = block(canvas, contents.heading, BOLD, 24, y) - 6
+    y = draw_wrapped_text(canvas, contents.heading, BOLD, 24, y) - 6
     for fact in filter(None, (contents.day, contents.hours, contents.place)):
-        y = block(canvas, fact, BODY, 13, y)
+        y = draw_wrapped_text(canvas, fact, BODY, 13, y)
     if contents.summons_version is None:
-        y = block(canvas, "Utkast. Kallelsen är inte skickad.", BOLD, 13, y - 8)
-    local = made_at.astimezone(clock.STOCKHOLM)
-    day = format_day(local.date())
+        y = draw_wrapped_text(canvas, "Utkast. Kallelsen är inte skickad.", BOLD, 13, y - 8)
+    local_time = made_at.astimezone(clock.STOCKHOLM)
+    day = format_day(local_time.date())
     canvas.setFont(BODY, 9)
-    canvas.drawString(MARGIN, MARGIN - 18, f"Sammanställt den {day} kl. {local:%H.%M}")
-    return block(canvas, "Innehåll", BOLD, 15, y - 22) - 2
+    canvas.drawString(MARGIN, MARGIN - 18, f"Sammanställt den {day} kl. {local_time:%H.%M}")
+    return draw_wrapped_text(canvas, "Innehåll", BOLD, 15, y - 22) - 2
 
 
-def _row(canvas: Canvas, made: Front, mark: Mark, y: float, font: str, left: float) -> float:
+def _draw_contents_line(
+    canvas: Canvas, front_pages: FrontPages, mark: Bookmark, y: float, font: str, x: float
+) -> float:
     """Draw one linked line of the table of contents, and return the y of the next."""
-    room = _RIGHT - left - _PAGE_COLUMN
-    parts = simpleSplit(shown(mark.title), font, _SIZE, room) or [""]
-    if y - 15 * len(parts) < MARGIN + 20:
+    max_width = _RIGHT - x - _PAGE_COLUMN
+    lines = simpleSplit(replace_unsupported_chars(mark.title), font, _SIZE, max_width) or [""]
+    if y - 15 * len(lines) < MARGIN + 20:
         canvas.showPage()
-        made.pages += 1
+        front_pages.pages += 1
         y = _HEIGHT - MARGIN
     top = y + _SIZE
     y -= 3 if font == BOLD else 0
     canvas.setFont(font, _SIZE)
-    for part in parts:
-        canvas.drawString(left, y, part)
+    for line in lines:
+        canvas.drawString(x, y, line)
         y -= 15
-    base = y + 15
+    baseline = y + 15
     canvas.setFont(BODY, _SIZE)
-    canvas.drawRightString(_RIGHT, base, str(mark.page))
-    start = left + stringWidth(parts[-1], font, _SIZE) + 5
+    canvas.drawRightString(_RIGHT, baseline, str(mark.page))
+    start = x + stringWidth(lines[-1], font, _SIZE) + 5
     end = _RIGHT - stringWidth(str(mark.page), BODY, _SIZE) - 5
     if end - start > _SIZE:
         canvas.setLineWidth(0.4)
         canvas.setDash(1, 3)
-        canvas.line(start, base + 1.5, end, base + 1.5)
+        canvas.line(start, baseline + 1.5, end, baseline + 1.5)
         canvas.setDash()
-    link = Link((left, base - 3, _RIGHT, top), mark.page)
-    made.links.setdefault(made.pages, []).append(link)
+    link = Link((x, baseline - 3, _RIGHT, top), mark.page)
+    front_pages.links.setdefault(front_pages.pages, []).append(link)
     return y
 
 
-_ENOUGH = 40  # characters of a heading; a longer one may be broken in other ways
+_HEADING_MATCH_CHARS = 40  # characters of a heading; a longer one may be broken in other ways
 
 
-def pages_of_items(summons: Source, chapters: Sequence[PacketChapter]) -> list[int]:
+def find_item_pages(summons: Source, chapters: Sequence[PacketChapter]) -> list[int]:
     """Return each item's page in the summons, from 0; the previous item's if not found."""
-    texts = [_run_together(page.extract_text()) for page in summons.pages]
-    found: list[int] = []
+    texts = [_remove_whitespace(page.extract_text()) for page in summons.pages]
+    item_pages: list[int] = []
     for chapter in chapters:
-        before = found[-1] if found else 0
-        wanted = _run_together(chapter.name)[:_ENOUGH]
-        on = (n for n in range(before, len(texts)) if chapter.label and wanted in texts[n])
-        found.append(next(on, before))
-    return found
+        previous_page = item_pages[-1] if item_pages else 0
+        heading_text = _remove_whitespace(chapter.name)[:_HEADING_MATCH_CHARS]
+        matching_pages = (
+            n
+            for n in range(previous_page, len(texts))
+            if chapter.label and heading_text in texts[n]
+        )
+        item_pages.append(next(matching_pages, previous_page))
+    return item_pages
 
 
-def _run_together(text: str) -> str:
+def _remove_whitespace(text: str) -> str:
     return "".join(text.split())
 
 
@@ -122,7 +144,7 @@ class PaperPdf:
     left_out: bool = False
 
 
-def bind(
+def write_packet(
     file: BinaryIO,
     contents: Contents,
     *,
@@ -134,31 +156,33 @@ def bind(
 
     ``parts`` are the annexes in the order of ``contents.papers``. One paper is in memory at a time.
     """
-    letter = opened(summons.path.read_bytes())
-    in_letter = pages_of_items(letter, contents.chapters)
+    summons_pdf = parse_pdf(summons.path.read_bytes())
+    item_pages = find_item_pages(summons_pdf, contents.chapters)
     lengths = [summons.pages, *(part.pages for part in parts)]
     # The contents take as many pages whatever the numbers in them are.
-    length = front(contents, _marks(contents, in_letter, lengths, 1)[1:], made_at=made_at).pages
-    places = _marks(contents, in_letter, lengths, length)
-    opening = front(contents, places[1:], made_at=made_at)
-    total = length + sum(lengths)
+    front_length = render_front_pages(
+        contents, _compute_bookmarks(contents, item_pages, lengths, 1)[1:], made_at=made_at
+    ).pages
+    bookmarks = _compute_bookmarks(contents, item_pages, lengths, front_length)
+    front_pages = render_front_pages(contents, bookmarks[1:], made_at=made_at)
+    total = front_length + sum(lengths)
     title, key = f"{contents.heading} {contents.day}", contents.fingerprint()[:32]
-    about = About(title, contents.association, f"D:{made_at:%Y%m%d%H%M%S}Z", key)
-    joiner = Joiner(file, total=total, about=about)
-    joiner.add(opened(opening.content), links=opening.links)
-    joiner.add(letter)
+    metadata = PdfMetadata(title, contents.association, f"D:{made_at:%Y%m%d%H%M%S}Z", key)
+    joiner = Joiner(file, total=total, about=metadata)
+    joiner.add(parse_pdf(front_pages.content), links=front_pages.links)
+    joiner.add(summons_pdf)
     for part in parts:
-        joiner.add(opened(part.path.read_bytes()), stamp=part.stamp)
-    joiner.close(places)
+        joiner.add(parse_pdf(part.path.read_bytes()), stamp=part.stamp)
+    joiner.close(bookmarks)
     return total
 
 
-def _marks(
-    contents: Contents, in_letter: Sequence[int], lengths: Sequence[int], front_length: int
-) -> tuple[Mark, ...]:
+def _compute_bookmarks(
+    contents: Contents, pages_in_summons: Sequence[int], lengths: Sequence[int], front_length: int
+) -> tuple[Bookmark, ...]:
     """Return the bookmarks with page numbers, given the length of the front pages."""
     summons_page, *paper_pages = first_pages(front_length + 1, lengths)
-    item_pages = [summons_page + page for page in in_letter]
-    return marks(
+    item_pages = [summons_page + page for page in pages_in_summons]
+    return build_bookmarks(
         contents, summons_page=summons_page, item_pages=item_pages, paper_pages=paper_pages
     )

@@ -28,21 +28,21 @@ WITHOUT_ITEM = "Bilagor utan ärende"
 
 def summons_as_word(session: Session, meeting: Meeting) -> bytes:
     """Return the summons as a Word document: as it was sent, or a draft."""
-    sent = agenda_queries.last_document(session, meeting.id)
-    if sent and sent.file_version:
-        return files.read_content(sent.file_version)
-    return agenda_services.draft_summons(session, meeting).content
+    summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
+    if summons and summons.file_version:
+        return files.read_content(summons.file_version)
+    return agenda_services.render_draft_summons(session, meeting).content
 
 
-def contents_of(session: Session, meeting: Meeting) -> Contents:
+def build_contents(session: Session, meeting: Meeting) -> Contents:
     """Return what a packet made now would hold."""
-    sent = agenda_queries.last_document(session, meeting.id)
-    papers = agenda_queries.papers(session, meeting, written=sent is None)
-    context = sent.data if sent else agenda_services.summons_data(session, meeting)
-    if sent and sent.file_version:
-        key = sent.file_version.sha256
+    summons = agenda_queries.find_last_summons_with_document(session, meeting.id)
+    papers = agenda_queries.load_papers(session, meeting, as_draft=summons is None)
+    context = summons.data if summons else agenda_services.build_draft_context(session, meeting)
+    if summons and summons.file_version:
+        summons_sha256 = summons.file_version.sha256
     else:
-        key = hashlib.sha256(json.dumps(context, sort_keys=True).encode()).hexdigest()
+        summons_sha256 = hashlib.sha256(json.dumps(context, sort_keys=True).encode()).hexdigest()
     time = context.get("tid", {})
     return Contents(
         association=str(context.get("forbund", {}).get("namn", "")),
@@ -51,33 +51,35 @@ def contents_of(session: Session, meeting: Meeting) -> Contents:
         hours=str(time.get("klockslag", "")),
         place=str(time.get("plats", "")),
         held_on=meeting.day,
-        summons_version=sent.version if sent else None,
-        summons_sha256=key,
-        chapters=tuple(_chapters(papers)),
+        summons_version=summons.version if summons else None,
+        summons_sha256=summons_sha256,
+        chapters=tuple(_iter_chapters(papers)),
     )
 
 
-def _chapters(papers: agenda_queries.Papers) -> Iterable[PacketChapter]:
+def _iter_chapters(papers: agenda_queries.Papers) -> Iterable[PacketChapter]:
     for item in papers.items:
         yield PacketChapter(
             item.label, item.heading, tuple(db.from_row(Paper, row) for row in item.annexes)
         )
-    loose = tuple(db.from_row(Paper, row) for row in papers.annexes if row.item_id is None)
-    if loose:
-        yield PacketChapter("", WITHOUT_ITEM, loose)
+    without_item = tuple(db.from_row(Paper, row) for row in papers.annexes if row.item_id is None)
+    if without_item:
+        yield PacketChapter("", WITHOUT_ITEM, without_item)
 
 
-def ask(session: Session, *, actor: Actor | None, meeting: Meeting) -> Packet:
+def request_packet(session: Session, *, actor: Actor | None, meeting: Meeting) -> Packet:
     """Queue a packet of all the meeting's papers, unless one is already under way.
 
     Raises:
         DomainError: ``packets.nothing_to_make`` when the agenda is empty.
     """
     agenda_queries.lock_meeting(session, meeting.id)
-    waiting = queries.newest(session, meeting.id, states=state_machine.ACTIVE_JOB_STATES)
-    if waiting is not None:
-        return waiting
-    contents = contents_of(session, meeting)
+    active_packet = queries.find_newest_packet(
+        session, meeting.id, states=state_machine.ACTIVE_JOB_STATES
+    )
+    if active_packet is not None:
+        return active_packet
+    contents = build_contents(session, meeting)
     if not contents.chapters:
         raise DomainError("packets.nothing_to_make")
     now = clock.now()
@@ -98,6 +100,6 @@ def ask(session: Session, *, actor: Actor | None, meeting: Meeting) -> Packet:
     return packet
 
 
-def for_letters(session: Session, actor: Actor | None, meeting: Meeting) -> None:
+def on_packet_wanted(session: Session, actor: Actor | None, meeting: Meeting) -> None:
     """Request the packet that the e-mails of a summons wait for."""
-    ask(session, actor=actor, meeting=meeting)
+    request_packet(session, actor=actor, meeting=meeting)

@@ -21,8 +21,8 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.policies import WRITE_MINUTES
-from app.meetings.minutes.routes import meeting_with_minutes
-from app.meetings.minutes.services.access import whole_context
+from app.meetings.minutes.routes import get_meeting_for_minutes
+from app.meetings.minutes.services.access import build_current_context
 from app.meetings.review import domain, queries
 from app.meetings.review.forms import CommentForm
 from app.meetings.review.routes import Beside, pages
@@ -45,7 +45,7 @@ REVIEW_DRAFT = permission("review.draft", *WRITE_MINUTES.grants, was_sent_the_dr
 
 def _get_meeting(day: date) -> Meeting:
     """Return the day's meeting; 404 if the user may not review its draft (rule O5)."""
-    meeting = agenda_queries.meeting_on(db.session(), day)
+    meeting = agenda_queries.get_meeting_on(db.session(), day)
     if not require_actor().may(REVIEW_DRAFT, meeting):
         raise NotFound
     return meeting
@@ -55,15 +55,15 @@ def _get_meeting(day: date) -> Meeting:
 @requires(REVIEW_DRAFT)
 def draft(day: date) -> ViewResponse:
     meeting = _get_meeting(day)
-    if minutes.current_version(db.session(), meeting.id) is not None:
+    if minutes.find_current_version(db.session(), meeting.id) is not None:
         return redirect_to("signing.attestation", day=day)
-    return _render(meeting)
+    return _render_draft_page(meeting)
 
 
 @pages.post("/utkast/skicka")
 @requires(WRITE_MINUTES)
 def send_draft(day: date) -> ViewResponse:
-    meeting, form = meeting_with_minutes(day, WRITE_MINUTES), Form()
+    meeting, form = get_meeting_for_minutes(day, WRITE_MINUTES), Form()
     names = form.run_for_result(drafts.send_draft, actor=require_actor(), meeting=meeting)
     form.flash_errors()
     if names and not settings().smtp_host:
@@ -98,10 +98,10 @@ def comment_on_draft(day: date) -> ViewResponse:
         paragraph_id=paragraph_id or None,
         text=form.text.data or "",
     ):
-        paragraph = minutes.minutes_whole(db.session(), meeting.id).paragraph(paragraph_id)
+        paragraph = minutes.load_minutes(db.session(), meeting.id).paragraph(paragraph_id)
         anchor = f"granska-{paragraph.number if paragraph else domain.FRONT}"
         return flash_and_redirect("Kommentaren är sparad.", "review.draft", day=day, _anchor=anchor)
-    return _render(meeting, form)
+    return _render_draft_page(meeting, form)
 
 
 @pages.post("/utkast/klar")
@@ -114,10 +114,10 @@ def finish_reading(day: date) -> ViewResponse:
     return redirect_to("review.draft", day=day)
 
 
-def _render(meeting: Meeting, refused: CommentForm | None = None) -> ViewResponse:
+def _render_draft_page(meeting: Meeting, refused: CommentForm | None = None) -> ViewResponse:
     session, actor = db.session(), require_actor()
-    facts = minutes.minutes_whole(session, meeting.id)
-    comments = queries.comments_of_meeting(session, meeting.id)
+    facts = minutes.load_minutes(session, meeting.id)
+    comments = queries.list_meeting_comments(session, meeting.id)
     places = {
         0: (domain.FRONT, domain.FRONT_WORDS),
         **{paragraph.id: (paragraph.number, paragraph.label) for paragraph in facts.paragraphs},
@@ -133,21 +133,21 @@ def _render(meeting: Meeting, refused: CommentForm | None = None) -> ViewRespons
             comments=tuple(row for row in comments if (row.paragraph_id or 0) == paragraph_id),
             changes=(),
             new=False,
-            form=form.stand_at(paragraph_id, label),
+            form=form.bind_to_place(paragraph_id, label),
         )
     requests = queries.list_draft_requests(session, meeting.id)
     chair_ids = {chair.person_id for chair in drafts.list_chairs(facts)}
-    writes = actor.may(WRITE_MINUTES, meeting)
-    may_send = writes and actor.person_id not in chair_ids
+    may_write = actor.may(WRITE_MINUTES, meeting)
+    may_send = may_write and actor.person_id not in chair_ids
     page = render_template(
         "meetings/review/draft.html",
         meeting=meeting,
         inside=actor.may(READ_MEETINGS, meeting),
-        d=whole_context(session, facts),
+        d=build_current_context(session, facts),
         beside_template="meetings/review/_beside.html",
         beside=beside,
         comment_url=url_for("review.comment_on_draft", day=meeting.day),
-        writes=writes,
+        writes=may_write,
         requests=requests,
         own_request=next((row for row in requests if row.person_id == actor.person_id), None),
         send_check=check_before_send(session, chair_ids, with_entry_links=True)

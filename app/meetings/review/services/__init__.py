@@ -19,16 +19,21 @@ from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.domain.freezing import attestation_dates
 from app.meetings.review import models, notifications, queries
-from app.meetings.review.domain import WaitingSigner, fingerprints, labels_of, to_remind
+from app.meetings.review.domain import (
+    WaitingSigner,
+    compute_fingerprints,
+    is_reminder_due,
+    map_labels_by_place,
+)
 
 if TYPE_CHECKING:
     from app.meetings.minutes.models import MinutesVersion
 
 log = logging.getLogger(__name__)
 
-MORNING = 7  # the hour in Sweden before which nobody is reminded
+EARLIEST_REMINDER_HOUR = 7  # the hour in Sweden before which nobody is reminded
 
-_note = audit_log.Recorder("review")
+_record_audit = audit_log.Recorder("review")
 
 
 def is_open(version: MinutesVersion) -> bool:
@@ -36,27 +41,29 @@ def is_open(version: MinutesVersion) -> bool:
     return version.voided_at is None and bool(version.waiting)
 
 
-def queue_to_those_who_signed(
-    session: Session, actor: Actor | None, version: MinutesVersion
-) -> None:
+def notify_earlier_signers(session: Session, actor: Actor | None, version: MinutesVersion) -> None:
     """E-mail the signers whose signatures were voided when the version was unlocked (UNL)."""
-    given = {one.person_id for one in version.attestations} - {actor.person_id if actor else 0}
-    if not given:
+    signed_ids = {attestation.person_id for attestation in version.attestations} - {
+        actor.person_id if actor else 0
+    }
+    if not signed_ids:
         return
-    addresses = queries.addresses(session, version.id)
+    addresses = queries.map_signer_emails(session, version.id)
     for signer in version.signers:
-        if signer.person_id in given and (email := addresses[signer.person_id]):
+        if signer.person_id in signed_ids and (email := addresses[signer.person_id]):
             notifications.queue_unlocked(session, version, (signer.name, email))
 
 
-def _locked(session: Session, version_id: int, signer: Actor | None = None) -> MinutesVersion:
+def _lock_open_version(
+    session: Session, version_id: int, signer: Actor | None = None
+) -> MinutesVersion:
     """Return the version, with its meeting locked, while it waits for signatures.
 
     Raises:
         DomainError: ``review.not_open``; ``review.not_signer`` unless ``signer`` is one.
     """
-    agenda_queries.lock_meeting(session, minutes.version(session, version_id).meeting_id)
-    version = minutes.version(session, version_id)
+    agenda_queries.lock_meeting(session, minutes.get_version(session, version_id).meeting_id)
+    version = minutes.get_version(session, version_id)
     if not is_open(version):
         raise DomainError("review.not_open")
     if signer and not version.is_signer(signer.person_id):
@@ -64,7 +71,7 @@ def _locked(session: Session, version_id: int, signer: Actor | None = None) -> M
     return version
 
 
-def comment(
+def add_comment(
     session: Session, *, actor: Actor, version_id: int, paragraph_id: int | None, text: str
 ) -> models.ReviewComment:
     """Add a comment on a §, or on the front page when ``paragraph_id`` is None.
@@ -75,55 +82,73 @@ def comment(
         DomainError: ``review.not_open``, ``review.no_text`` on ``text``,
             ``review.no_such_paragraph``.
     """
-    version = _locked(session, version_id)
+    version = _lock_open_version(session, version_id)
     if not text.strip():
         raise DomainError("review.no_text", field="text")
-    label = _label(session, version, paragraph_id)
-    signer = version.is_signer(actor.person_id)
-    made = models.ReviewComment(
+    label = _get_paragraph_label(session, version, paragraph_id)
+    is_signer = version.is_signer(actor.person_id)
+    review_comment = models.ReviewComment(
         meeting_id=version.meeting_id,
         minutes_version_id=version.id,
         paragraph_id=paragraph_id,
         person_id=actor.person_id,
-        signer_id=actor.person_id if signer else None,
-        by_office=not signer,
+        signer_id=actor.person_id if is_signer else None,
+        by_office=not is_signer,
         written_by=actor.name,
         written_at=clock.now(),
         text=text.strip(),
     )
-    session.add(made)
-    _note(session, actor, made, "commented", f"kommenterade {label} före justeringen")
-    return made
+    session.add(review_comment)
+    _record_audit(
+        session, actor, review_comment, "commented", f"kommenterade {label} före justeringen"
+    )
+    return review_comment
 
 
-def _label(session: Session, version: MinutesVersion, paragraph_id: int | None) -> str:
+def _get_paragraph_label(
+    session: Session, version: MinutesVersion, paragraph_id: int | None
+) -> str:
     """Return a §'s label; raises DomainError for a § of another meeting or version."""
     if paragraph_id is None:
         return "första sidan"
-    labels = labels_of(version.data)
-    by_id = {one: n for n, one in queries.paragraph_ids(session, version.meeting_id).items()}
-    label = labels.get(by_id.get(paragraph_id, -1))
+    labels = map_labels_by_place(version.data)
+    numbers_by_id = {
+        row_id: n for n, row_id in queries.map_paragraph_ids(session, version.meeting_id).items()
+    }
+    label = labels.get(numbers_by_id.get(paragraph_id, -1))
     if label is None:
         raise DomainError("review.no_such_paragraph")
     return label
 
 
-def resolve(session: Session, *, actor: Actor, comment_id: int) -> models.ReviewComment:
+def resolve_comment(session: Session, *, actor: Actor, comment_id: int) -> models.ReviewComment:
     """Mark a comment as resolved; does nothing if it already is."""
-    found = queries.comment(session, comment_id)
-    if found.resolved_at is None:
-        found.resolved_at, found.resolved_by = clock.now(), actor.name
-        _note(session, actor, found, "resolved", f"avslutade en kommentar av {found.written_by}")
-    return found
+    review_comment = queries.get_comment(session, comment_id)
+    if review_comment.resolved_at is None:
+        review_comment.resolved_at, review_comment.resolved_by = clock.now(), actor.name
+        _record_audit(
+            session,
+            actor,
+            review_comment,
+            "resolved",
+            f"avslutade en kommentar av {review_comment.written_by}",
+        )
+    return review_comment
 
 
-def reopen(session: Session, *, actor: Actor, comment_id: int) -> models.ReviewComment:
+def reopen_comment(session: Session, *, actor: Actor, comment_id: int) -> models.ReviewComment:
     """Reopen a resolved comment; does nothing if it is open."""
-    found = queries.comment(session, comment_id)
-    if found.resolved_at is not None:
-        found.resolved_at, found.resolved_by = None, ""
-        _note(session, actor, found, "reopened", f"öppnade en kommentar av {found.written_by} igen")
-    return found
+    review_comment = queries.get_comment(session, comment_id)
+    if review_comment.resolved_at is not None:
+        review_comment.resolved_at, review_comment.resolved_by = None, ""
+        _record_audit(
+            session,
+            actor,
+            review_comment,
+            "reopened",
+            f"öppnade en kommentar av {review_comment.written_by} igen",
+        )
+    return review_comment
 
 
 def mark_ready(session: Session, *, actor: Actor, version_id: int) -> None:
@@ -132,30 +157,32 @@ def mark_ready(session: Session, *, actor: Actor, version_id: int) -> None:
     Raises:
         DomainError: ``review.not_open``, ``review.not_signer``.
     """
-    version = _locked(session, version_id, actor)
-    if queries.mark(session, version_id=version.id, person_id=actor.person_id) is None:
+    version = _lock_open_version(session, version_id, actor)
+    if queries.find_ready_mark(session, version_id=version.id, person_id=actor.person_id) is None:
         session.add(
             models.ReviewMark(
                 minutes_version_id=version.id, person_id=actor.person_id, marked_at=clock.now()
             )
         )
-        _note(session, actor, version.meeting, "ready", "klarmarkerade protokollet")
+        _record_audit(session, actor, version.meeting, "ready", "klarmarkerade protokollet")
 
 
-def take_back_ready(session: Session, *, actor: Actor, version_id: int) -> None:
+def unmark_ready(session: Session, *, actor: Actor, version_id: int) -> None:
     """Remove a signer's ready mark; safe to repeat.
 
     Raises:
         DomainError: ``review.not_open``, ``review.not_signer``.
     """
-    version = _locked(session, version_id, actor)
-    found = queries.mark(session, version_id=version.id, person_id=actor.person_id)
-    if found is not None:
-        session.delete(found)
-        _note(session, actor, version.meeting, "not_ready", "ångrade sin klarmarkering")
+    version = _lock_open_version(session, version_id, actor)
+    ready_mark = queries.find_ready_mark(session, version_id=version.id, person_id=actor.person_id)
+    if ready_mark is not None:
+        session.delete(ready_mark)
+        _record_audit(session, actor, version.meeting, "not_ready", "ångrade sin klarmarkering")
 
 
-def refuse(session: Session, *, actor: Actor, version_id: int, reason: str) -> models.ReviewRefusal:
+def send_back(
+    session: Session, *, actor: Actor, version_id: int, reason: str
+) -> models.ReviewRefusal:
     """Send the version back to the secretary, voiding it and its signatures (rule UNL).
 
     The office gets an e-mail.
@@ -163,33 +190,35 @@ def refuse(session: Session, *, actor: Actor, version_id: int, reason: str) -> m
     Raises:
         DomainError: ``review.not_open``, ``review.not_signer``, ``review.no_reason`` on ``reason``.
     """
-    version = _locked(session, version_id, actor)
+    version = _lock_open_version(session, version_id, actor)
     if not reason.strip():
         raise DomainError("review.no_reason", field="reason")
-    made = models.ReviewRefusal(
+    refusal = models.ReviewRefusal(
         minutes_version_id=version.id,
         person_id=actor.person_id,
         name=actor.name,
         reason=reason.strip(),
         refused_at=clock.now(),
     )
-    session.add(made)
-    _unlock(session, actor, version, f"{actor.name} skickade tillbaka texten: {made.reason}")
-    _queue_to_office(session, version, made)
-    return made
+    session.add(refusal)
+    _unlock_version(
+        session, actor, version, f"{actor.name} skickade tillbaka texten: {refusal.reason}"
+    )
+    _notify_office(session, version, refusal)
+    return refusal
 
 
-def _unlock(session: Session, actor: Actor, version: MinutesVersion, reason: str) -> None:
-    meeting, only = version.meeting, version.paragraph_id
-    if only is None:
-        minutes_services.unlock(session, actor=actor, meeting=meeting, reason=reason)
+def _unlock_version(session: Session, actor: Actor, version: MinutesVersion, reason: str) -> None:
+    meeting, paragraph_id = version.meeting, version.paragraph_id
+    if paragraph_id is None:
+        minutes_services.unlock_minutes(session, actor=actor, meeting=meeting, reason=reason)
     else:
         minutes_services.unlock_immediate(
-            session, actor=actor, meeting=meeting, paragraph_id=only, reason=reason
+            session, actor=actor, meeting=meeting, paragraph_id=paragraph_id, reason=reason
         )
 
 
-def _queue_to_office(
+def _notify_office(
     session: Session, version: MinutesVersion, refusal: models.ReviewRefusal
 ) -> None:
     office = organisation.list_office_seats(session, clock.today())
@@ -199,7 +228,7 @@ def _queue_to_office(
         )
 
 
-def note_reading(session: Session, *, version: MinutesVersion, person_id: int) -> None:
+def record_reading(session: Session, *, version: MinutesVersion, person_id: int) -> None:
     """Record a signer's first opening of a version, with a fingerprint of each §."""
     if queries.has_read(session, version_id=version.id, person_id=person_id):
         return
@@ -208,39 +237,39 @@ def note_reading(session: Session, *, version: MinutesVersion, person_id: int) -
             minutes_version_id=version.id,
             person_id=person_id,
             read_at=clock.now(),
-            fingerprints=fingerprints(version.data),
+            fingerprints=compute_fingerprints(version.data),
         )
     )
     session.flush()
 
 
-def remember_reading(session: Session, *, version: MinutesVersion, person_id: int) -> None:
+def record_reading_separately(session: Session, *, version: MinutesVersion, person_id: int) -> None:
     """Record a signer's reading in its own transaction, beside a read-only page."""
     if queries.has_read(session, version_id=version.id, person_id=person_id):
         return
     try:
-        with db.new_transaction() as own:
-            note_reading(own, version=version, person_id=person_id)
+        with db.new_transaction() as write_session:
+            record_reading(write_session, version=version, person_id=person_id)
     except (IntegrityError, OperationalError):
         # Another tab was first, or the database is busy: no reason to keep anybody from reading.
         log.warning("Det gick inte att notera att version %s har lästs.", version.id)
 
 
-def remind(session: Session) -> None:
+def send_due_reminders(session: Session) -> None:
     """E-mail the reminders that are due to people who have not signed; for the worker (K7).
 
     Safe to run again: nobody gets two e-mails about the same version on one day.
     """
-    if clock.local_now().hour < MORNING:
+    if clock.local_now().hour < EARLIEST_REMINDER_HOUR:
         return
     charter, today = organisation.get_charter(session), clock.today()
-    for signer in queries.waiting(session):
-        if to_remind(signer, attestation_dates(signer.over_on, charter), today):
-            _remind(session, signer, today)
+    for signer in queries.list_waiting_signers(session):
+        if is_reminder_due(signer, attestation_dates(signer.over_on, charter), today):
+            _send_scheduled_reminder(session, signer, today)
 
 
-def _remind(session: Session, signer: WaitingSigner, today: date) -> None:
-    version = minutes.version(session, signer.version_id)
+def _send_scheduled_reminder(session: Session, signer: WaitingSigner, today: date) -> None:
+    version = minutes.get_version(session, signer.version_id)
     session.add(
         models.ReviewReminder(
             minutes_version_id=version.id, person_id=signer.person_id, sent_on=today
@@ -260,7 +289,7 @@ def remind_signer(
     signer = next((row for row in version.waiting if row.person_id == person_id), None)
     if signer is None or not is_open(version):
         raise DomainError("review.not_awaited")
-    email = queries.addresses(session, version.id)[person_id]
+    email = queries.map_signer_emails(session, version.id)[person_id]
     if not email:
         raise DomainError("review.no_address", name=signer.name)
     _queue_reminder(session, actor, version, person_id, (signer.name, email))
@@ -275,4 +304,6 @@ def _queue_reminder(
     recipient: tuple[str, str],
 ) -> None:
     notifications.queue_reminder(session, actor, version, person_id, recipient)
-    _note(session, actor, version.meeting, "reminded", f"påminde {recipient[0]} om justeringen")
+    _record_audit(
+        session, actor, version.meeting, "reminded", f"påminde {recipient[0]} om justeringen"
+    )

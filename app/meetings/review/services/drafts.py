@@ -15,7 +15,7 @@ from app.kernel.database import audit_log
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.freezing import SignerFacts, signers
+from app.meetings.minutes.domain.freezing import SignerFacts, list_signers
 from app.meetings.minutes.domain.terms import SignerRole
 from app.meetings.review import notifications, queries
 from app.meetings.review.models import DraftRequest, ReviewComment
@@ -23,18 +23,18 @@ from app.meetings.review.models import DraftRequest, ReviewComment
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
-_note = audit_log.Recorder("review")
+_record_audit = audit_log.Recorder("review")
 
 
 def list_chairs(facts: MinutesFacts) -> list[SignerFacts]:
     """Return the people who chaired the meeting, and so will sign as chair."""
-    return [signer for signer in signers(facts) if signer.role is SignerRole.CHAIR]
+    return [signer for signer in list_signers(facts) if signer.role is SignerRole.CHAIR]
 
 
 def _lock_draft(session: Session, meeting: Meeting) -> MinutesFacts:
     agenda_queries.lock_meeting(session, meeting.id)
     session.refresh(meeting)
-    facts = minutes.minutes_whole(session, meeting.id)
+    facts = minutes.load_minutes(session, meeting.id)
     if not facts.writable:
         raise DomainError("review.not_draft")
     return facts
@@ -65,7 +65,7 @@ def send_draft(session: Session, *, actor: Actor, meeting: Meeting) -> list[str]
         request.commented_at = request.finished_at = None
         session.add(request)
         notifications.queue_draft(session, actor, meeting, chair)
-        _note(session, actor, meeting, "draft_sent", f"skickade utkastet till {chair.name}")
+        _record_audit(session, actor, meeting, "draft_sent", f"skickade utkastet till {chair.name}")
     return [chair.name for chair in recipients]
 
 
@@ -100,7 +100,7 @@ def comment_on_draft(
     )
     session.add(comment)
     label = paragraph.label if paragraph else "första sidan"
-    _note(session, actor, comment, "commented", f"kommenterade {label} i utkastet")
+    _record_audit(session, actor, comment, "commented", f"kommenterade {label} i utkastet")
     if request is not None and request.commented_at is None:
         request.commented_at = clock.now()
         sender = accounts.person(session, request.sent_by_id)
@@ -126,7 +126,7 @@ def finish_reading(session: Session, *, actor: Actor, meeting: Meeting) -> None:
     )
     sender = accounts.person(session, request.sent_by_id)
     notifications.queue_draft_read(session, actor, meeting, sender, count)
-    _note(session, actor, meeting, "draft_read", "läste klart utkastet till protokoll")
+    _record_audit(session, actor, meeting, "draft_read", "läste klart utkastet till protokoll")
 
 
 def on_paragraph_removed(session: Session, paragraph_id: int) -> None:

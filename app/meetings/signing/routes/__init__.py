@@ -31,8 +31,8 @@ from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.policies import READ_MEETINGS
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
-from app.meetings.minutes.documents import signed_context
-from app.meetings.minutes.domain.terms import SIGNER_WORDS, AttestationMethod, signed_for
+from app.meetings.minutes.documents import build_signed_context
+from app.meetings.minutes.domain.terms import SIGNER_WORDS, AttestationMethod, list_signed_spans
 from app.meetings.minutes.policies import (
     ATTEST_MINUTES,
     FREEZE_MINUTES,
@@ -50,7 +50,7 @@ from app.meetings.signing.forms import (
     UnlockForm,
 )
 from app.meetings.signing.routes import new_app
-from app.meetings.signing.services import ways
+from app.meetings.signing.services import methods
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -61,8 +61,8 @@ if TYPE_CHECKING:
 
 pages = Blueprint("signing", __name__, url_prefix="/sammantraden")
 
-WHOLE = "/<day:day>/justering"
-IMMEDIATE = "/<day:day>/justering/paragraf/<int:number>"
+MINUTES_PATH = "/<day:day>/justering"
+PARAGRAPH_PATH = "/<day:day>/justering/paragraf/<int:number>"
 
 # See a frozen version, who has signed it, how and when; its signers always.
 READ_SIGNING = permission("signing.read", *READ_IMMEDIATE.grants)
@@ -70,145 +70,182 @@ READ_SIGNING = permission("signing.read", *READ_IMMEDIATE.grants)
 HANDLE_SIGNING = permission("signing.handle", is_office)
 
 
-def both(below: str = "", *, methods: Sequence[str] = ("GET",)) -> Callable[[View], View]:
+def route_for_minutes_and_paragraph(
+    suffix: str = "", *, methods: Sequence[str] = ("GET",)
+) -> Callable[[View], View]:
     """Return a decorator that routes a view for both the minutes and a single § (rule IMM)."""
-    whole, immediate = (pages.route(rule + below, methods=methods) for rule in (WHOLE, IMMEDIATE))
-    return lambda view: immediate(whole(view))
+    route_minutes, route_paragraph = (
+        pages.route(rule + suffix, methods=methods) for rule in (MINUTES_PATH, PARAGRAPH_PATH)
+    )
+    return lambda view: route_paragraph(route_minutes(view))
 
 
-def frozen_version(day: date, number: int | None) -> MinutesVersion:
+def get_readable_version(day: date, number: int | None) -> MinutesVersion:
     """Return the day's frozen version, of the minutes or of one §; 404 while it is a draft.
 
     403 for a user outside the body, 404 for one who may not read it (rule O5). Its signers get in
     even if their seat has ended since.
     """
     session, actor = db.session(), current_actor()
-    meeting = agenda_queries.meeting_on(session, day)
+    meeting = agenda_queries.get_meeting_on(session, day)
     if number is None:
-        found = minutes.current_version(session, meeting.id)
-        if found is None:
-            _lead_to_the_review(meeting)
+        version = minutes.find_current_version(session, meeting.id)
+        if version is None:
+            _redirect_if_unlocked(meeting)
         # Check against the version's meeting, which is this one, to avoid loading it again.
-        allowed = found is not None and READ_MINUTES.allows(actor, found.meeting)
-        if found is not None and found.is_signer(require_actor().person_id):
-            authorize(READ_SIGNING, found)
-            return found
+        allowed = version is not None and READ_MINUTES.allows(actor, version.meeting)
+        if version is not None and version.is_signer(require_actor().person_id):
+            authorize(READ_SIGNING, version)
+            return version
         authorize(READ_MEETINGS, meeting)
     else:
-        immediate = minutes.immediate_versions(session, meeting.id)
-        found = next((one for one in immediate if one.paragraph_number == number), None)
-        authorize(READ_SIGNING, found)
-        allowed = READ_SIGNING.allows(actor, found)
-    if found is None or not allowed:
+        immediate_versions = minutes.list_immediate_versions(session, meeting.id)
+        version = next(
+            (candidate for candidate in immediate_versions if candidate.paragraph_number == number),
+            None,
+        )
+        authorize(READ_SIGNING, version)
+        allowed = READ_SIGNING.allows(actor, version)
+    if version is None or not allowed:
         raise NotFound
-    return found
+    return version
 
 
-def handled_version(day: date, number: int | None) -> MinutesVersion:
+def get_version_for_office(day: date, number: int | None) -> MinutesVersion:
     """Return the day's frozen version if the user may register signatures on it."""
-    version = frozen_version(day, number)
+    version = get_readable_version(day, number)
     authorize(HANDLE_SIGNING, version)
     return version
 
 
-def _lead_to_the_review(meeting: Meeting) -> None:
+def _redirect_if_unlocked(meeting: Meeting) -> None:
     """Redirect the signers of unlocked minutes to the review page that says why (rule UNL)."""
-    before = minutes.voided_versions(db.session(), meeting.id)
+    voided = minutes.list_voided_versions(db.session(), meeting.id)
     actor = current_actor()
-    if before and (
-        HANDLE_SIGNING.allows(actor, before[0]) or before[0].is_signer(require_actor().person_id)
+    if voided and (
+        HANDLE_SIGNING.allows(actor, voided[0]) or voided[0].is_signer(require_actor().person_id)
     ):
-        authorize(READ_SIGNING, before[0])
+        authorize(READ_SIGNING, voided[0])
         if request.method == "POST":
             flash("Inget är sparat, eftersom protokollet har låsts upp.", "warning")
         abort(redirect_to("review.newest", day=meeting.day))
 
 
-def where(day: date, number: int | None) -> dict[str, Any]:
+def build_url_values(day: date, number: int | None) -> dict[str, Any]:
     """Return the ``url_for`` arguments of the signing pages, for the minutes or one §."""
     return {"day": day} if number is None else {"day": day, "number": number}
 
 
-def back(sentence: str, day: date, number: int | None, kind: str = "success") -> ViewResponse:
+def redirect_to_signing(
+    message: str, day: date, number: int | None, category: str = "success"
+) -> ViewResponse:
     """Flash a message, and redirect to the signing page."""
-    flash(sentence, kind)
-    return redirect_to("signing.attestation", **where(day, number))
+    flash(message, category)
+    return redirect_to("signing.attestation", **build_url_values(day, number))
 
 
-def page(version: MinutesVersion, refused: Form | None = None) -> ViewResponse:
+def render_signing_page(version: MinutesVersion, refused: Form | None = None) -> ViewResponse:
     """Render the signing page, with status 422 when a form was refused."""
     session, actor = db.session(), require_actor()
     meeting, waiting, number = version.meeting, version.waiting, version.paragraph_number
-    office, whole = actor.may(HANDLE_SIGNING, version), number is None
-    asks = bool(waiting) and office
-    document = queries.attested_document(session, version.id) if not waiting else None
-    wrong = refused if refused and refused.summary_errors else None
-    shown = render_template(
+    is_office, is_whole_minutes = actor.may(HANDLE_SIGNING, version), number is None
+    may_register = bool(waiting) and is_office
+    document = queries.find_attested_document(session, version.id) if not waiting else None
+    invalid_form = refused if refused and refused.summary_errors else None
+    html = render_template(
         "meetings/signing/attestation.html",
         meeting=meeting,
-        office=office,
+        office=is_office,
         inside=actor.may(READ_MEETINGS, meeting),
         version=version,
         number=number,
-        at=where(meeting.day, number),
+        at=build_url_values(meeting.day, number),
         span=version.data.get("paragrafspann", ""),
-        rows=(rows := _rows(version)),
+        rows=(rows := _build_signer_rows(version)),
         own=next((row["spans"] for row in rows if row["person_id"] == actor.person_id), ""),
         waiting=waiting,
         send_check=check_before_send(
             session, (signer.person_id for signer in waiting), with_entry_links=True
         )
-        if asks
+        if may_register
         else None,
-        dates=minutes.attestation(session, meeting.id),
+        dates=minutes.get_attestation_dates(session, meeting.id),
         today=clock.today(),
-        **_outside(version, office=office),
+        **_build_external_context(version, office=is_office),
         signed=version.signature_of(actor.person_id) is not None,
-        paper=_paper(refused, version) if asks else None,
+        paper=_build_paper_form(refused, version) if may_register else None,
         printed=sealing.find_export(session, version.file_version_id, sealed=False)
-        if asks
+        if may_register
         else None,
         returned=SignedForm.submitted_or_blank(refused, "undertecknad-"),
-        again=UnlockForm.submitted_or_blank(refused, "las-upp-") if asks and whole else None,
+        again=UnlockForm.submitted_or_blank(refused, "las-upp-")
+        if may_register and is_whole_minutes
+        else None,
         document=document,
         sealed=sealing.find_export(session, document.id, sealed=True) if document else None,
-        wrong=wrong,
-        unsaved=minutes.unsaved(session, meeting.id) if office and whole else [],
-        voided=minutes.voided_versions(session, meeting.id) if office and whole else [],
-        **_own(version, refused),
+        wrong=invalid_form,
+        unsaved=minutes.list_unsaved_texts(session, meeting.id)
+        if is_office and is_whole_minutes
+        else [],
+        voided=minutes.list_voided_versions(session, meeting.id)
+        if is_office and is_whole_minutes
+        else [],
+        **_build_signer_context(version, refused),
     )
-    return shown, 422 if wrong else 200
+    return html, 422 if invalid_form else 200
 
 
-def _outside(version: MinutesVersion, *, office: bool) -> dict[str, Any]:
+def _build_external_context(version: MinutesVersion, *, office: bool) -> dict[str, Any]:
     """Build the page context on the signing methods and the requests to external services."""
-    offered = ways.configured().offered
-    found = queries.requests_of(db.session(), version.id) if offered.asks_outside else ()
-    open_ = [one for one in found if one.finished_at is None]
-    person = require_actor().person_id
-    remote, upload = offered.remote, offered.upload
+    options = methods.get_signing_config().offered
+    signing_requests = (
+        queries.list_requests(db.session(), version.id) if options.asks_outside else ()
+    )
+    open_requests = [
+        signing_request
+        for signing_request in signing_requests
+        if signing_request.finished_at is None
+    ]
+    person_id = require_actor().person_id
+    remote, upload = options.remote, options.upload
     return {
-        "explained": {method.value: words for method, words in domain.METHOD_EXPLAINED.items()},
-        "offered": offered,
+        "explained": {
+            method.value: explanation for method, explanation in domain.METHOD_EXPLAINED.items()
+        },
+        "offered": options,
         "names": {
             "remote": remote.name if remote else "e-underskriftstjänsten",
             "uploaded": upload.name if upload else "e-underskriftstjänsten",
         },
-        "for_all": next((one for one in open_ if one.person_id is None), None),
-        "mine": next((one for one in open_ if one.person_id == person), None),
-        "requests": found if office else (),
-        "me": str(person),
+        "for_all": next(
+            (
+                signing_request
+                for signing_request in open_requests
+                if signing_request.person_id is None
+            ),
+            None,
+        ),
+        "mine": next(
+            (
+                signing_request
+                for signing_request in open_requests
+                if signing_request.person_id == person_id
+            ),
+            None,
+        ),
+        "requests": signing_requests if office else (),
+        "me": str(person_id),
     }
 
 
-def _own(version: MinutesVersion, refused: Form | None) -> dict[str, Any]:
+def _build_signer_context(version: MinutesVersion, refused: Form | None) -> dict[str, Any]:
     """Build the page context that only a user whose signature is awaited sees."""
     session, actor = db.session(), require_actor()
     if not version.waits_for(actor.person_id):
         return {"sign": None}
-    has = accounts.load_second_factors(session, actor.user_id)
+    factors = accounts.load_second_factors(session, actor.user_id)
     form: ApproveForm | FirstApproveForm
-    if has.can_sign:
+    if factors.can_sign:
         form = ApproveForm.submitted_or_blank(refused)
     elif isinstance(refused, FirstApproveForm):
         form = refused
@@ -218,15 +255,15 @@ def _own(version: MinutesVersion, refused: Form | None) -> dict[str, Any]:
     review_routes.record_signer_reading(session, version, actor)
     return {
         "sign": form,
-        "has": has,
-        "key": None if has.can_sign else new_app.offer_key(),
+        "has": factors,
+        "key": None if factors.can_sign else new_app.offer_key(),
         "said": review_routes.list_own_comments(session, version, actor),
         "since": review_routes.link_to_changes(session, version, actor),
-        "d": signed_context(version),
+        "d": build_signed_context(version),
     }
 
 
-def _paper(refused: Form | None, version: MinutesVersion) -> PaperForm:
+def _build_paper_form(refused: Form | None, version: MinutesVersion) -> PaperForm:
     form = PaperForm.submitted_or_blank(refused, "papper-").choose_from(version)
     if form is not refused:
         form.attested_on.data = clock.today()
@@ -234,53 +271,55 @@ def _paper(refused: Form | None, version: MinutesVersion) -> PaperForm:
     return form
 
 
-def _rows(version: MinutesVersion) -> list[dict[str, Any]]:
-    spans = signed_for(version.data)
+def _build_signer_rows(version: MinutesVersion) -> list[dict[str, Any]]:
+    spans = list_signed_spans(version.data)
     return [
         {
             "name": signer.name,
             "role": SIGNER_WORDS[signer.role],
             "spans": span,
             "person_id": signer.person_id,
-            "given": one,
-            "how": domain.how_signed(one) if one else "",
-            "on_paper": one is not None and one.method is AttestationMethod.ON_PAPER,
+            "given": signature,
+            "how": domain.describe_signature(signature) if signature else "",
+            "on_paper": signature is not None and signature.method is AttestationMethod.ON_PAPER,
             # What a service has shown itself says how; what a person has read does not.
-            "read": one is not None
-            and one.method is AttestationMethod.UPLOADED
-            and not one.assurance,
+            "read": signature is not None
+            and signature.method is AttestationMethod.UPLOADED
+            and not signature.assurance,
         }
-        for signer, one, span in zip(version.signers, version.signatures, spans, strict=True)
+        for signer, signature, span in zip(version.signers, version.signatures, spans, strict=True)
     ]
 
 
-@both()
+@route_for_minutes_and_paragraph()
 @requires(READ_SIGNING)
 def attestation(day: date, number: int | None = None) -> ViewResponse:
     """Show who has signed, and the signing form to a user whose signature is awaited."""
-    return page(frozen_version(day, number))
+    return render_signing_page(get_readable_version(day, number))
 
 
-@both(methods=["POST"])
+@route_for_minutes_and_paragraph(methods=["POST"])
 @requires(ATTEST_MINUTES)
 def approve(day: date, number: int | None = None) -> ViewResponse:
     """Sign the frozen minutes or § in Klubba, after re-authentication."""
-    version = frozen_version(day, number)
+    version = get_readable_version(day, number)
     authorize(ATTEST_MINUTES, version)
     form = ApproveForm()
     if form.run_on_submit(services.sign_in_tool, version_id=version.id):
-        what = "protokollet" if number is None else "paragrafen"
+        document_name = "protokollet" if number is None else "paragrafen"
         return flash_and_redirect(
-            f"Du har justerat {what}.", _signed_text(version), **where(day, number)
+            f"Du har justerat {document_name}.",
+            _endpoint_after_signing(version),
+            **build_url_values(day, number),
         )
-    return page(frozen_version(day, number), form)
+    return render_signing_page(get_readable_version(day, number), form)
 
 
-@both("/forsta", methods=["POST"])
+@route_for_minutes_and_paragraph("/forsta", methods=["POST"])
 @requires(ATTEST_MINUTES)
 def approve_first(day: date, number: int | None = None) -> ViewResponse:
     """Sign with an authenticator app that is added at the same time; show the recovery codes."""
-    version = frozen_version(day, number)
+    version = get_readable_version(day, number)
     authorize(ATTEST_MINUTES, version)
     new_app.refuse_after_eid()
     form = FirstApproveForm(has_fresh_login=new_app.has_fresh_login())
@@ -298,129 +337,138 @@ def approve_first(day: date, number: int | None = None) -> ViewResponse:
             "meetings/signing/first_signed.html",
             told=f"Du har justerat {'protokollet' if number is None else 'paragrafen'}.",
             codes=codes,
-            onward=url_for(_signed_text(version), **where(day, number)),
+            onward=url_for(_endpoint_after_signing(version), **build_url_values(day, number)),
         )
-    return page(frozen_version(day, number), form)
+    return render_signing_page(get_readable_version(day, number), form)
 
 
-def _signed_text(version: MinutesVersion) -> str:
+def _endpoint_after_signing(version: MinutesVersion) -> str:
     """Return the endpoint of the signed text, or the signing page if the user cannot read it."""
     if not require_actor().may(READ_MINUTES, version.meeting):
         return "signing.attestation"
     return "minutes.read" if version.paragraph_id is None else "minutes.immediate"
 
 
-@both("/papper", methods=["POST"])
+@route_for_minutes_and_paragraph("/papper", methods=["POST"])
 @requires(HANDLE_SIGNING)
 def register_paper(day: date, number: int | None = None) -> ViewResponse:
     """Register what one or several have signed on paper."""
-    version = handled_version(day, number)
+    version = get_version_for_office(day, number)
     form = PaperForm(prefix="papper-").choose_from(version)
     if request.form.get("do") == "alla":
         form.choose_everybody(version)
     if form.validate_on_submit():
         with form.catch_domain_errors(), db.transaction() as session:
-            _ask_before_the_last(form, version, number)
-            made = services.register_paper(
+            _require_check_before_final(form, version, number)
+            attestations = services.register_paper(
                 session, actor=require_actor(), version_id=version.id, **form.service_kwargs
             )
         if not form.summary_errors:
-            if not minutes.version(db.session(), version.id).waiting:
-                what = "Protokollet är justerat" if number is None else "Paragrafen är justerad"
-                return flash_and_redirect(f"{what}.", "publication.board", day=day)
-            return back(
+            if not minutes.get_version(db.session(), version.id).waiting:
+                message = "Protokollet är justerat" if number is None else "Paragrafen är justerad"
+                return flash_and_redirect(f"{message}.", "publication.board", day=day)
+            return redirect_to_signing(
                 pluralize(
-                    len(made), "Underskriften är registrerad.", "underskrifter är registrerade."
+                    len(attestations),
+                    "Underskriften är registrerad.",
+                    "underskrifter är registrerade.",
                 ),
                 day,
                 number,
             )
-    return page(frozen_version(day, number), form)
+    return render_signing_page(get_readable_version(day, number), form)
 
 
-def _ask_before_the_last(form: PaperForm, version: MinutesVersion, number: int | None) -> None:
+def _require_check_before_final(
+    form: PaperForm, version: MinutesVersion, number: int | None
+) -> None:
     """Refuse to register the last paper signatures until the user confirms checking them."""
-    left = {one.person_id for one in version.waiting} - set(form.person_ids.data or ())
-    if not left and not form.checked.data:
-        what = "protokollet" if number is None else "beslutet"
-        raise DomainError("signing.last_on_paper", field="checked", what=what)
+    remaining_ids = {signer.person_id for signer in version.waiting} - set(
+        form.person_ids.data or ()
+    )
+    if not remaining_ids and not form.checked.data:
+        document_name = "protokollet" if number is None else "beslutet"
+        raise DomainError("signing.last_on_paper", field="checked", what=document_name)
 
 
-@both("/pdf", methods=["POST"])
+@route_for_minutes_and_paragraph("/pdf", methods=["POST"])
 @requires(HANDLE_SIGNING)
 def ask_for_pdf(day: date, number: int | None = None) -> ViewResponse:
     """Request a PDF of the frozen document, to print and sign."""
-    version = handled_version(day, number)
+    version = get_version_for_office(day, number)
     with db.transaction() as session:
-        services.ask_for_print(session, version_id=version.id)
+        services.request_print_pdf(session, version_id=version.id)
     anchor = "signeringstjanst" if request.form.get("till") == "signeringstjanst" else "papper"
-    return redirect_to("signing.attestation", **where(day, number), _anchor=anchor)
+    return redirect_to("signing.attestation", **build_url_values(day, number), _anchor=anchor)
 
 
-@pages.post(f"{WHOLE}/las-upp")
+@pages.post(f"{MINUTES_PATH}/las-upp")
 @requires(FREEZE_MINUTES)
 def unlock(day: date) -> ViewResponse:
     """Unlock the frozen minutes, which voids the signatures given (rule UNL)."""
-    version = frozen_version(day, None)
+    version = get_readable_version(day, None)
     authorize(FREEZE_MINUTES, version.meeting)
     form = UnlockForm(prefix="las-upp-")
-    if form.run_on_submit(minutes_services.unlock, meeting=version.meeting):
+    if form.run_on_submit(minutes_services.unlock_minutes, meeting=version.meeting):
         return flash_and_redirect(
             "Protokollet är upplåst. Lås det igen när det är ändrat.", "meetings.workspace", day=day
         )
-    return page(version, form)
+    return render_signing_page(version, form)
 
 
-@both("/underskrift/<int:person_id>")
+@route_for_minutes_and_paragraph("/underskrift/<int:person_id>")
 @requires(READ_SIGNING)
 def scan(day: date, person_id: int, number: int | None = None) -> ViewResponse:
     """Download a signature's evidence: the scanned page, or the file that a service returned."""
-    version = frozen_version(day, number)
-    given = version.signature_of(person_id)
-    if given is not None and given.scan_id:
-        kept = services.scans(db.session(), version, person_id)
-        wanted = request.args.get("fil", len(kept), type=int)
-        file = next((one for one in kept if one.number == wanted), kept[-1])
-    elif given is not None and given.evidence_id:
-        file = files.get_file_version(db.session(), given.evidence_id)
+    version = get_readable_version(day, number)
+    signature = version.signature_of(person_id)
+    if signature is not None and signature.scan_id:
+        scan_files = services.list_scans(db.session(), version, person_id)
+        scan_number = request.args.get("fil", len(scan_files), type=int)
+        file = next(
+            (scan_file for scan_file in scan_files if scan_file.number == scan_number),
+            scan_files[-1],
+        )
+    elif signature is not None and signature.evidence_id:
+        file = files.get_file_version(db.session(), signature.evidence_id)
     else:
         raise NotFound
     return download_stored(file)
 
 
-@both("/underskrift/<int:person_id>/byt", methods=GET_POST)
+@route_for_minutes_and_paragraph("/underskrift/<int:person_id>/byt", methods=GET_POST)
 @requires(HANDLE_SIGNING)
 def replace_scan(day: date, person_id: int, number: int | None = None) -> ViewResponse:
     """Upload a replacement for a scanned signature page; the earlier scan is kept."""
-    version = handled_version(day, number)
-    kept, form = services.scans(db.session(), version, person_id), ReplaceForm()
+    version = get_version_for_office(day, number)
+    scan_files, form = services.list_scans(db.session(), version, person_id), ReplaceForm()
     if form.run_on_submit(services.replace_scan, version_id=version.id, person_id=person_id):
-        return back("Filen är bytt. Den förra finns kvar.", day, number)
+        return redirect_to_signing("Filen är bytt. Den förra finns kvar.", day, number)
     return form.render(
         "meetings/signing/replace_scan.html",
-        kept=kept,
-        at=where(day, number),
+        kept=scan_files,
+        at=build_url_values(day, number),
         person_id=person_id,
-        name=next(one.name for one in version.signers if one.person_id == person_id),
+        name=next(signer.name for signer in version.signers if signer.person_id == person_id),
     )
 
 
-@both("/last.docx")
+@route_for_minutes_and_paragraph("/last.docx")
 @requires(READ_SIGNING)
 def frozen_word(day: date, number: int | None = None) -> ViewResponse:
     """Download the exact Word file that everybody signs."""
-    return download_stored(frozen_version(day, number).file_version)
+    return download_stored(get_readable_version(day, number).file_version)
 
 
-@both("/justerat.docx")
+@route_for_minutes_and_paragraph("/justerat.docx")
 @requires(READ_SIGNING)
 def word(day: date, number: int | None = None) -> ViewResponse:
     """Download the Word document with the signatures filled in."""
-    version = frozen_version(day, number)
-    return download_stored(db.or_404(queries.attested_document(db.session(), version.id)))
+    version = get_readable_version(day, number)
+    return download_stored(db.or_404(queries.find_attested_document(db.session(), version.id)))
 
 
 def may_read_pdf(session: Session, actor: Actor | None, export: PdfExport) -> bool:
     """Return whether a user may read a PDF export: if they may see its version's signing."""
-    version = queries.version_behind(session, export.source_id)
+    version = queries.find_version_of_file(session, export.source_id)
     return version is not None and READ_SIGNING.allows(actor, version)

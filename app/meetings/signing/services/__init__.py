@@ -26,20 +26,20 @@ from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.domain.freezing import AttestedMinutes
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.signing import queries
-from app.meetings.signing.documents import attested_context, attested_properties
-from app.meetings.signing.domain import OPEN, Evidence, Proven, SigningState
+from app.meetings.signing.documents import build_attested_context, build_attested_properties
+from app.meetings.signing.domain import OPEN_STATES, Evidence, SigningState, VerifiedSignatures
 from app.meetings.signing.models import AttestedDocument, SigningRequest
-from app.meetings.signing.services.ways import check_scan
+from app.meetings.signing.services.methods import check_scan
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
     from app.documents.sealing.models import PdfExport
     from app.meetings.minutes.models import Attestation, MinutesVersion, Signer
 
-note = audit_log.Recorder("signing")
+record_audit = audit_log.Recorder("signing")
 
 
-def cancel(
+def cancel_request(
     session: Session, *, actor: Actor | None, version_id: int, request_id: int
 ) -> SigningRequest:
     """Cancel a request to a signing service; a signature that comes later is not accepted.
@@ -48,25 +48,32 @@ def cancel(
         DomainError: ``signing.not_open``.
         NotFound: when it is not about this version.
     """
-    found = queries.request_for_update(session, version_id, request_id)
-    if found.state not in OPEN:
+    signing_request = queries.lock_request(session, version_id, request_id)
+    if signing_request.state not in OPEN_STATES:
         raise DomainError("signing.not_open")
-    end(session, found, SigningState.CANCELLED)
-    meeting, sentence = found.minutes_version.meeting, "återkallade begäran om underskrift"
-    note(session, actor, meeting, "cancelled", sentence, reference=found.reference)
-    return found
+    finish_request(session, signing_request, SigningState.CANCELLED)
+    meeting, sentence = (
+        signing_request.minutes_version.meeting,
+        "återkallade begäran om underskrift",
+    )
+    record_audit(
+        session, actor, meeting, "cancelled", sentence, reference=signing_request.reference
+    )
+    return signing_request
 
 
-def cancel_all(session: Session, _actor: Actor | None, version: MinutesVersion) -> None:
+def cancel_open_requests(session: Session, _actor: Actor | None, version: MinutesVersion) -> None:
     """Cancel all open signing requests for a version that is unlocked (rule UNL)."""
-    for one in queries.open_requests(session, version.id):
-        end(session, one, SigningState.CANCELLED)
+    for signing_request in queries.lock_open_requests(session, version.id):
+        finish_request(session, signing_request, SigningState.CANCELLED)
 
 
-def end(session: Session, request: SigningRequest, state: SigningState, because: str = "") -> None:
+def finish_request(
+    session: Session, request: SigningRequest, state: SigningState, failure_reason: str = ""
+) -> None:
     """Finish a signing request; ``failure_reason`` says in Swedish why it failed."""
     request.state = state
-    request.failed_because = because
+    request.failed_because = failure_reason
     request.trouble = ""
     request.finished_at = clock.now()
     session.flush()
@@ -85,20 +92,20 @@ def refuse_while_sent(session: Session, version_id: int) -> None:
     Raises:
         DomainError: ``signing.sent_to_service``.
     """
-    if queries.open_for_all(session, version_id) is not None:
+    if queries.find_open_request_for_all(session, version_id) is not None:
         raise DomainError("signing.sent_to_service")
 
 
-def record(
+def record_signatures(
     session: Session,
     *,
     actor: Actor | None,
     version_id: int,
     sha256: str,
     method: AttestationMethod,
-    proven: Proven,
+    verified: VerifiedSignatures,
     request: SigningRequest | None = None,
-    kept: FileVersion | None = None,
+    stored_evidence: FileVersion | None = None,
 ) -> list[Attestation]:
     """Store the evidence and add each verified signature to the version (rule ATT).
 
@@ -108,22 +115,22 @@ def record(
     Raises:
         DomainError: what :func:`minutes_services.sign` raises; then nothing is kept.
     """
-    evidence = kept or _keep_evidence(session, actor, method, proven)
+    evidence = stored_evidence or _store_evidence(session, actor, method, verified)
     if request is not None and evidence is not None:
         request.evidence_id = evidence.id
-        end(session, request, SigningState.DONE)
+        finish_request(session, request, SigningState.DONE)
     on_paper = method is AttestationMethod.ON_PAPER
-    made = []
-    for person_id, day in proven.days.items():
+    attestations = []
+    for person_id, day in verified.days.items():
         proof = minutes_services.Proof(
             method,
             day,
-            assurance=proven.assurance,
+            assurance=verified.assurance,
             scan_id=evidence.id if evidence and on_paper else None,
             evidence_id=evidence.id if evidence and not on_paper else None,
         )
-        made.append(
-            minutes_services.sign(
+        attestations.append(
+            minutes_services.sign_version(
                 session,
                 actor=actor,
                 version_id=version_id,
@@ -132,26 +139,26 @@ def record(
                 proof=proof,
             )
         )
-        for asked in queries.open_requests(session, version_id):
-            if asked.person_id == person_id:  # they have now signed by another method
-                end(session, asked, SigningState.CANCELLED)
-    return made
+        for open_request in queries.lock_open_requests(session, version_id):
+            if open_request.person_id == person_id:  # they have now signed by another method
+                finish_request(session, open_request, SigningState.CANCELLED)
+    return attestations
 
 
-def _keep_evidence(
-    session: Session, actor: Actor | None, method: AttestationMethod, proven: Proven
+def _store_evidence(
+    session: Session, actor: Actor | None, method: AttestationMethod, verified: VerifiedSignatures
 ) -> FileVersion | None:
     """Store the file that shows a signature; None when the method leaves no file."""
-    if proven.evidence is None:
+    if verified.evidence is None:
         return None
     return file_services.store(
         session,
         actor=actor,
         kind="skanning" if method is AttestationMethod.ON_PAPER else "underskrift",
         title=TITLES[method],
-        filename=proven.evidence.filename,
-        media_type=proven.evidence.media_type,
-        content=proven.evidence.content,
+        filename=verified.evidence.filename,
+        media_type=verified.evidence.media_type,
+        content=verified.evidence.content,
     )
 
 
@@ -167,20 +174,20 @@ def sign_in_tool(
             ``signing.sent_to_service``.
         NotFound: when there is no such version.
     """
-    version = _open_for_signer(session, actor, version_id)
-    bytes_ = version.file_version.sha256
-    statement = _word_statement(version)
+    version = _get_version_for_signer(session, actor, version_id)
+    file_sha256 = version.file_version.sha256
+    statement = _build_signing_statement(version)
     assurance = confirm_strongly(
-        session, actor=actor, bound_to=bytes_, statement=statement, **strong
+        session, actor=actor, bound_to=file_sha256, statement=statement, **strong
     )
-    return _record_own(session, actor, version, sha256, assurance)
+    return _record_own_signature(session, actor, version, sha256, assurance)
 
 
-def _word_statement(version: MinutesVersion) -> str:
+def _build_signing_statement(version: MinutesVersion) -> str:
     meeting, number = version.meeting, version.paragraph_number
     span = version.data.get("paragrafspann", "") if number is None else f"§ {number}"
-    minutes = f"Jag justerar protokollet från den {format_day(meeting.held_on)}"
-    return ", ".join(filter(None, (minutes, meeting.body.name, span)))
+    opening = f"Jag justerar protokollet från den {format_day(meeting.held_on)}"
+    return ", ".join(filter(None, (opening, meeting.body.name, span)))
 
 
 def sign_with_new_app(
@@ -197,32 +204,32 @@ def sign_with_new_app(
 
     Returns the new recovery codes. Raises what :func:`sign_in_tool` and ``enrol_and_confirm`` do.
     """
-    version = _open_for_signer(session, actor, version_id)
+    version = _get_version_for_signer(session, actor, version_id)
     assurance, codes = enrol_and_confirm(
         session, actor=actor, secret=secret, code=code, password=password
     )
-    _record_own(session, actor, version, sha256, assurance)
+    _record_own_signature(session, actor, version, sha256, assurance)
     return codes
 
 
-def _open_for_signer(session: Session, actor: Actor, version_id: int) -> MinutesVersion:
-    version = minutes_services.open_version(session, version_id)
+def _get_version_for_signer(session: Session, actor: Actor, version_id: int) -> MinutesVersion:
+    version = minutes_services.get_signable_version(session, version_id)
     refuse_while_sent(session, version.id)
     # Checked before the code, so that a second tab reports the signature and not a used code.
-    minutes_services.own_signer(actor, version, actor.person_id)
+    minutes_services.get_pending_signer(actor, version, actor.person_id)
     return version
 
 
-def _record_own(
+def _record_own_signature(
     session: Session, actor: Actor, version: MinutesVersion, sha256: str, assurance: str
 ) -> Attestation:
-    [attestation] = record(
+    [attestation] = record_signatures(
         session,
         actor=actor,
         version_id=version.id,
         sha256=sha256,
         method=AttestationMethod.IN_TOOL,
-        proven=Proven({actor.person_id: clock.today()}, assurance),
+        verified=VerifiedSignatures({actor.person_id: clock.today()}, assurance),
     )
     return attestation
 
@@ -244,32 +251,34 @@ def register_paper(
         DomainError: on ``file``, ``person_ids`` or ``attested_on``, and every ``attest.…``.
         NotFound: when there is no such version.
     """
-    version = minutes_services.open_version(session, version_id)
+    version = minutes_services.get_signable_version(session, version_id)
     refuse_while_sent(session, version.id)
     scan = Evidence(filename, check_scan(filename, content), content)
     if not person_ids:
         raise DomainError("signing.nobody_chosen", field="person_ids")
-    return record(
+    return record_signatures(
         session,
         actor=actor,
         version_id=version.id,
         sha256=sha256,
         method=AttestationMethod.ON_PAPER,
-        proven=Proven(dict.fromkeys(person_ids, attested_on), evidence=scan),
+        verified=VerifiedSignatures(dict.fromkeys(person_ids, attested_on), evidence=scan),
     )
 
 
-def scans(session: Session, version: MinutesVersion, person_id: int) -> list[FileVersion]:
+def list_scans(session: Session, version: MinutesVersion, person_id: int) -> list[FileVersion]:
     """Return the scans of a person's signature on paper, the current one last.
 
     Raises:
         NotFound: the person has not signed on paper.
     """
-    given = version.signature_of(person_id)
-    if given is None or given.scan_id is None:
+    attestation = version.signature_of(person_id)
+    if attestation is None or attestation.scan_id is None:
         raise NotFound
     return list(
-        files.list_versions(session, files.get_file_version(session, given.scan_id).document_id)
+        files.list_versions(
+            session, files.get_file_version(session, attestation.scan_id).document_id
+        )
     )
 
 
@@ -294,25 +303,29 @@ def replace_scan(
     """
     if not reason.strip():
         raise DomainError("signing.replace_reason", field="reason")
-    version = minutes.version(session, version_id)
-    earlier = scans(session, version, person_id)
-    kept = file_services.store(
+    version = minutes.get_version(session, version_id)
+    earlier_scans = list_scans(session, version, person_id)
+    new_scan = file_services.store(
         session,
         actor=actor,
-        kind=earlier[0].document.kind,
-        title=earlier[0].document.title,
+        kind=earlier_scans[0].document.kind,
+        title=earlier_scans[0].document.title,
         filename=filename,
         media_type=check_scan(filename, content),
         content=content,
-        after=earlier[0],
+        after=earlier_scans[0],
     )
-    same = {one.id for one in earlier}
-    people = {one.person_id for one in version.attestations if one.scan_id in same}
-    names = ", ".join(one.name for one in version.signers if one.person_id in people)
+    scan_ids = {scan.id for scan in earlier_scans}
+    person_ids = {
+        attestation.person_id
+        for attestation in version.attestations
+        if attestation.scan_id in scan_ids
+    }
+    names = ", ".join(signer.name for signer in version.signers if signer.person_id in person_ids)
     sentence = f"bytte den skannade sidan med underskrift av {names}: {reason.strip()}"
-    shas = {"sha256": kept.sha256, "before": earlier[-1].sha256}
-    note(session, actor, version.meeting, "replaced_scan", sentence, **shas)
-    return kept
+    log_details = {"sha256": new_scan.sha256, "before": earlier_scans[-1].sha256}
+    record_audit(session, actor, version.meeting, "replaced_scan", sentence, **log_details)
+    return new_scan
 
 
 def make_attested_document(
@@ -322,30 +335,34 @@ def make_attested_document(
 
     Safe to run again: what has been made stays, and its PDF is asked for once.
     """
-    found = queries.attested_document(session, attested.version_id)
-    made = found or _make(session, actor, attested.version_id)
-    sealing.request_pdf(session, source=made, sealed=True)
+    existing_document = queries.find_attested_document(session, attested.version_id)
+    document = existing_document or _render_attested_document(session, actor, attested.version_id)
+    sealing.request_pdf(session, source=document, sealed=True)
 
 
-def _make(session: Session, actor: Actor | None, version_id: int) -> FileVersion:
-    version = minutes.version(session, version_id)
+def _render_attested_document(
+    session: Session, actor: Actor | None, version_id: int
+) -> FileVersion:
+    version = minutes.get_version(session, version_id)
     source = version.file_version
     kind = KINDS[source.document.kind]
-    context = attested_context(version)
-    last = max(one.registered_at for one in version.attestations)
-    properties = attested_properties(context, title=source.document.title, created=last)
-    name = PurePosixPath(source.filename)
-    filename = f"{name.stem}-justerat{name.suffix}"
-    made = file_services.render_and_store(
+    context = build_attested_context(version)
+    last_signed_at = max(attestation.registered_at for attestation in version.attestations)
+    properties = build_attested_properties(
+        context, title=source.document.title, created=last_signed_at
+    )
+    source_path = PurePosixPath(source.filename)
+    filename = f"{source_path.stem}-justerat{source_path.suffix}"
+    document = file_services.render_and_store(
         session, kind, context, properties, actor=actor, filename=filename
     )
-    session.add(AttestedDocument(minutes_version_id=version.id, file_version_id=made.id))
+    session.add(AttestedDocument(minutes_version_id=version.id, file_version_id=document.id))
     sentence = "fyllde i underskrifterna i protokollet"
-    note(session, None, version, "attested_document", sentence, sha256=made.sha256)
-    return made
+    record_audit(session, None, version, "attested_document", sentence, sha256=document.sha256)
+    return document
 
 
-def ask_for_print(session: Session, *, version_id: int) -> None:
+def request_print_pdf(session: Session, *, version_id: int) -> None:
     """Request a PDF of the frozen file, to print and sign on paper; safe to repeat."""
-    version = minutes.version(session, version_id)
+    version = minutes.get_version(session, version_id)
     sealing.request_pdf(session, source=version.file_version, sealed=False)

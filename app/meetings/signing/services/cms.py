@@ -28,7 +28,7 @@ from pyhanko.sign.validation.errors import SignatureValidationError
 from pyhanko.sign.validation.settings import KeyUsageConstraints
 from pyhanko_certvalidator import ValidationContext
 
-from app.meetings.signing.domain import Checked, Unreadable
+from app.meetings.signing.domain import SignatureCheck, Unreadable
 
 _DIGEST = "message_digest"
 _ANY_USE = KeyUsageConstraints(key_usage={"non_repudiation", "digital_signature"})
@@ -37,16 +37,20 @@ _UNREADABLE = (ValueError, TypeError, KeyError, IndexError, PdfError, SigningErr
 
 def sign_detached(content: bytes, *, key: Path, certificate: Path) -> bytes:
     """Return a detached signature (CMS, DER) over the content by a key of our own."""
-    private = load_pem_private_key(key.read_bytes(), password=None)
-    if not isinstance(private, (RSAPrivateKey, EllipticCurvePrivateKey)):
+    private_key = load_pem_private_key(key.read_bytes(), password=None)
+    if not isinstance(private_key, (RSAPrivateKey, EllipticCurvePrivateKey)):
         raise TypeError("the key must be RSA or an elliptic curve")
-    own = x509.load_pem_x509_certificate(certificate.read_bytes())
-    builder = PKCS7SignatureBuilder().set_data(content).add_signer(own, private, SHA256())
+    own_certificate = x509.load_pem_x509_certificate(certificate.read_bytes())
+    builder = (
+        PKCS7SignatureBuilder().set_data(content).add_signer(own_certificate, private_key, SHA256())
+    )
     options = [PKCS7Options.DetachedSignature, PKCS7Options.Binary]
     return builder.sign(Encoding.DER, options)
 
 
-def check_detached(content: bytes, signature: bytes, *, trust: Path, moment: datetime) -> Checked:
+def check_detached(
+    content: bytes, signature: bytes, *, trust: Path, moment: datetime
+) -> SignatureCheck:
     """Check a detached signature (CMS, DER) of one signer over the content.
 
     Raises:
@@ -54,17 +58,17 @@ def check_detached(content: bytes, signature: bytes, *, trust: Path, moment: dat
     """
     try:
         signed = cms.ContentInfo.load(signature, strict=True)["content"]
-        status = _run(
+        status = _run_coroutine(
             async_validate_detached_cms(
                 content,
                 signed,
-                signer_validation_context=_context(trust, moment),
+                signer_validation_context=_build_validation_context(trust, moment),
                 key_usage_settings=_ANY_USE,
             )
         )
     except (*_UNREADABLE, SignatureValidationError) as error:
         raise Unreadable(str(error)) from error
-    return _checked(status, moment)
+    return _to_signature_check(status, moment)
 
 
 def signed_digest(signature: bytes) -> str:
@@ -72,13 +76,13 @@ def signed_digest(signature: bytes) -> str:
     try:
         signed = cms.ContentInfo.load(signature, strict=True)["content"]
         [signer] = signed["signer_infos"]
-        found = [a["values"][0] for a in signer["signed_attrs"] if a["type"].native == _DIGEST]
-        return str(found[0].native.hex())
+        digests = [a["values"][0] for a in signer["signed_attrs"] if a["type"].native == _DIGEST]
+        return str(digests[0].native.hex())
     except _UNREADABLE:
         return ""
 
 
-def check_pdf(content: bytes, *, trust: Path | None, moment: datetime) -> list[Checked]:
+def check_pdf(content: bytes, *, trust: Path | None, moment: datetime) -> list[SignatureCheck]:
     """Check every signature in a PDF, in the order they were made.
 
     A signature is ``whole`` when nothing but later signatures has been added after it. Without
@@ -88,42 +92,46 @@ def check_pdf(content: bytes, *, trust: Path | None, moment: datetime) -> list[C
         Unreadable: when it is no PDF that can be read.
     """
     try:
-        found = PdfFileReader(BytesIO(content)).embedded_regular_signatures
+        signatures = PdfFileReader(BytesIO(content)).embedded_regular_signatures
         return [
-            _checked(_pdf_status(one, _context(trust, moment)), moment, in_pdf=True)
-            for one in found
+            _to_signature_check(
+                _validate_pdf_signature(signature, _build_validation_context(trust, moment)),
+                moment,
+                in_pdf=True,
+            )
+            for signature in signatures
         ]
     except (*_UNREADABLE, SignatureValidationError) as error:
         raise Unreadable(str(error)) from error
 
 
-def _run(work: Coroutine[Any, Any, Any]) -> Any:
+def _run_coroutine(coroutine: Coroutine[Any, Any, Any]) -> Any:
     """Run a coroutine in its own thread, since the caller may already have an event loop."""
     with ThreadPoolExecutor(1) as pool:
-        return pool.submit(asyncio.run, work).result()
+        return pool.submit(asyncio.run, coroutine).result()
 
 
-def _pdf_status(embedded: Any, context: ValidationContext) -> Any:
-    return _run(
+def _validate_pdf_signature(embedded: Any, context: ValidationContext) -> Any:
+    return _run_coroutine(
         async_validate_pdf_signature(
             embedded, signer_validation_context=context, key_usage_settings=_ANY_USE
         )
     )
 
 
-def _checked(status: Any, moment: datetime, *, in_pdf: bool = False) -> Checked:
+def _to_signature_check(status: Any, moment: datetime, *, in_pdf: bool = False) -> SignatureCheck:
     certificate: asn1_x509.Certificate = status.signing_cert
-    whole = bool(status.intact)
+    is_intact = bool(status.intact)
     if in_pdf:
         allowed = status.modification_level in {
             ModificationLevel.NONE,
             ModificationLevel.LTA_UPDATES,
             ModificationLevel.FORM_FILLING,
         }
-        whole = whole and allowed
-    return Checked(
-        name=_name(certificate),
-        whole=whole,
+        is_intact = is_intact and allowed
+    return SignatureCheck(
+        name=_get_subject_name(certificate),
+        whole=is_intact,
         valid=bool(status.valid and status.intact),
         trusted=bool(status.trusted),
         in_force=certificate.not_valid_before <= moment <= certificate.not_valid_after,
@@ -131,22 +139,22 @@ def _checked(status: Any, moment: datetime, *, in_pdf: bool = False) -> Checked:
     )
 
 
-def _name(certificate: asn1_x509.Certificate) -> str:
+def _get_subject_name(certificate: asn1_x509.Certificate) -> str:
     """Return the person's name: given name and surname, or else the common name."""
     subject: dict[str, Any] = certificate.subject.native
     parts = [subject.get("given_name", ""), subject.get("surname", "")]
     return " ".join(parts) if all(parts) else str(subject.get("common_name", ""))
 
 
-def _context(trust: Path | None, moment: datetime) -> ValidationContext:
+def _build_validation_context(trust: Path | None, moment: datetime) -> ValidationContext:
     return ValidationContext(
-        trust_roots=list(_certificates(trust)) if trust else [],
+        trust_roots=list(_load_certificates(trust)) if trust else [],
         moment=moment,
         allow_fetching=False,
     )
 
 
-def _certificates(file: Path) -> Iterator[asn1_x509.Certificate]:
+def _load_certificates(file: Path) -> Iterator[asn1_x509.Certificate]:
     for kind, _, der in pem.unarmor(file.read_bytes(), multiple=True):
         if kind == "CERTIFICATE":
             yield asn1_x509.Certificate.load(der)

@@ -23,9 +23,11 @@ def offer_previous_minutes(
     The minutes are not masked, so the annex inherits the secrecy marks of their items.
     """
     item = next((item for item in items if item.standing is StandingPart.PREVIOUS_MINUTES), None)
-    attested = queries.last_attested_before(session, meeting) if item else None
+    attested = queries.find_last_attested_before(session, meeting) if item else None
     if item is None or attested is None:
         return []
-    earlier, attested_file_id, frozen_file_id = attested
-    secrecy = ", ".join(queries.list_provisions(session, earlier, attested_file_id, frozen_file_id))
-    return [AnnexOffer(item.id, f"Protokoll {earlier.day.text}", attested_file_id, secrecy)]
+    earlier_meeting, attested_file_id, frozen_file_id = attested
+    secrecy = ", ".join(
+        queries.list_provisions(session, earlier_meeting, attested_file_id, frozen_file_id)
+    )
+    return [AnnexOffer(item.id, f"Protokoll {earlier_meeting.day.text}", attested_file_id, secrecy)]

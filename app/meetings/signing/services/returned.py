@@ -20,14 +20,21 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database.audit_chain import Finding, Verification
 from app.meetings.minutes.domain.terms import AttestationMethod
-from app.meetings.minutes.services import open_version
+from app.meetings.minutes.services import get_signable_version
 from app.meetings.signing import queries, services
-from app.meetings.signing.domain import Checked, Proven, Returned, Unreadable, as_returned, in_words
+from app.meetings.signing.domain import (
+    ReturnedFileReport,
+    SignatureCheck,
+    Unreadable,
+    VerifiedSignatures,
+    assess_returned_file,
+    format_page_numbers,
+)
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
     from app.meetings.minutes.models import Attestation, MinutesVersion
-    from app.meetings.signing.queries import Evidenced
+    from app.meetings.signing.queries import SignatureEvidence
 
 
 def receive_signed(
@@ -41,17 +48,19 @@ def receive_signed(
         DomainError: on ``file`` when a page that was sent is not whole in it, or when it is no
             such PDF; ``signing.no_pdf``, ``signing.sent_to_service``, ``attest.…``.
     """
-    version = open_version(session, version_id)
+    version = get_signable_version(session, version_id)
     services.refuse_while_sent(session, version.id)
-    made = sealing.find_export(session, version.file_version_id, sealed=False)
-    if made is None or made.file_version is None:
+    export = sealing.find_export(session, version.file_version_id, sealed=False)
+    if export is None or export.file_version is None:
         raise DomainError("signing.no_pdf")
     if file_services.validate_upload(filename, content) != PDF:
         raise DomainError("signing.returned_kind", field="file")
-    compared = _compared(file_services.read_content(made.file_version), content)
-    people = {one.person_id: one.name for one in version.waiting}
-    found = as_returned(compared.pages, compared.added, _seals(content), people)
-    kept = file_services.store(
+    comparison = _require_same_pages(file_services.read_content(export.file_version), content)
+    names_by_id = {signer.person_id: signer.name for signer in version.waiting}
+    report = assess_returned_file(
+        comparison.pages, comparison.added, _check_seals(content), names_by_id
+    )
+    stored_file = file_services.store(
         session,
         actor=actor,
         kind="underskrift",
@@ -59,26 +68,28 @@ def receive_signed(
         filename=filename,
         media_type=PDF,
         content=content,
-        data={"minutes_version": version.id, **asdict(found)},
+        data={"minutes_version": version.id, **asdict(report)},
     )
     sentence = "lade in en PDF från en e-underskriftstjänst"
-    services.note(session, actor, version.meeting, "received", sentence, sha256=kept.sha256)
-    return kept
+    services.record_audit(
+        session, actor, version.meeting, "received", sentence, sha256=stored_file.sha256
+    )
+    return stored_file
 
 
-def _compared(sent: bytes, returned: bytes) -> PdfComparison:
+def _require_same_pages(sent: bytes, returned: bytes) -> PdfComparison:
     try:
-        compared = compare_pdfs(sent, returned)
+        comparison = compare_pdfs(sent, returned)
     except UnreadablePdf as error:
         raise DomainError("signing.returned_other", field="file") from error
-    changed = [page.number for page in compared.pages if page.gone or not page.same]
-    if changed:
-        where = in_words(changed).capitalize()
-        raise DomainError("signing.returned_changed", field="file", where=where)
-    return compared
+    changed_pages = [page.number for page in comparison.pages if page.gone or not page.same]
+    if changed_pages:
+        pages_text = format_page_numbers(changed_pages).capitalize()
+        raise DomainError("signing.returned_changed", field="file", where=pages_text)
+    return comparison
 
 
-def _seals(content: bytes) -> list[Checked]:
+def _check_seals(content: bytes) -> list[SignatureCheck]:
     from app.meetings.signing.services import cms  # noqa: PLC0415 -- large libraries, seldom used
 
     try:
@@ -87,13 +98,15 @@ def _seals(content: bytes) -> list[Checked]:
         return []
 
 
-def received(session: Session, version_id: int, file_id: int) -> tuple[FileVersion, Returned]:
+def get_received_pdf(
+    session: Session, version_id: int, file_id: int
+) -> tuple[FileVersion, ReturnedFileReport]:
     """Return a version's uploaded signed PDF and the report on it; raises NotFound."""
     file = files.get_file_version(session, file_id)
-    data = dict(file.data or {})
-    if data.pop("minutes_version", None) != version_id:
+    stored = dict(file.data or {})
+    if stored.pop("minutes_version", None) != version_id:
         raise NotFound
-    return file, Returned(**{name: tuple(value) for name, value in data.items()})
+    return file, ReturnedFileReport(**{name: tuple(value) for name, value in stored.items()})
 
 
 def accept_signed(
@@ -113,59 +126,59 @@ def accept_signed(
         NotFound: when the file is not a signed PDF of this version.
     """
     services.refuse_while_sent(session, version_id)
-    file, _ = received(session, version_id, file_id)
+    file, _ = get_received_pdf(session, version_id, file_id)
     if not person_ids:
         raise DomainError("signing.nobody_chosen", field="person_ids")
-    return services.record(
+    return services.record_signatures(
         session,
         actor=actor,
         version_id=version_id,
         sha256=sha256,
         method=AttestationMethod.UPLOADED,
-        proven=Proven(dict.fromkeys(person_ids, attested_on)),
-        kept=file,
+        verified=VerifiedSignatures(dict.fromkeys(person_ids, attested_on)),
+        stored_evidence=file,
     )
 
 
-def verify(session: Session) -> Iterable[Verification]:
+def verify_signed_files(session: Session) -> Iterable[Verification]:
     """Verify that signed files, their documents and their evidence are unaltered (rule ATT).
 
     A signature over the digest must hold the digest of its version; a signed PDF must begin with
     the very bytes that were sent.
     """
-    versions = queries.signed_versions(session)
-    attested = queries.attested_documents(session)
-    evidence = queries.evidence(session)
+    versions = queries.list_signed_versions(session)
+    attested = queries.list_attested_documents(session)
+    evidence = queries.list_evidence(session)
     yield Verification(
         f"{len(versions)} låsta filer som har justerats",
-        tuple(finding for version in versions for finding in _frozen(version)),
+        tuple(finding for version in versions for finding in _check_frozen_file(version)),
     )
     yield Verification(
         f"{len(attested)} dokument med underskrifterna ifyllda",
         tuple(
-            Finding(f"attested_document {one.id}", fault)
-            for one in attested
-            for fault in _changed(one.file_version)
+            Finding(f"attested_document {document.id}", fault)
+            for document in attested
+            for fault in _check_file_intact(document.file_version)
         ),
     )
     yield Verification(
         f"{len(evidence)} filer som visar en underskrift",
         tuple(
-            Finding(f"attestation {one.attestation_id}", fault)
-            for one in evidence
-            for fault in _evidence(one)
+            Finding(f"attestation {proof.attestation_id}", fault)
+            for proof in evidence
+            for fault in _check_evidence(proof)
         ),
     )
 
 
-def _frozen(version: MinutesVersion) -> Iterator[Finding]:
+def _check_frozen_file(version: MinutesVersion) -> Iterator[Finding]:
     place = f"minutes_version {version.id}"
     if version.file_version.sha256 != version.sha256:
         yield Finding(place, "Kontrollsumman är en annan än den låsta filens.")
-    yield from (Finding(place, fault) for fault in _changed(version.file_version))
+    yield from (Finding(place, fault) for fault in _check_file_intact(version.file_version))
 
 
-def _changed(file: FileVersion) -> list[str]:
+def _check_file_intact(file: FileVersion) -> list[str]:
     return (
         [f"Filen {file.filename} är ändrad eller borta."]
         if file_services.describe_file_damage(file.sha256)
@@ -173,18 +186,23 @@ def _changed(file: FileVersion) -> list[str]:
     )
 
 
-def _evidence(one: Evidenced) -> Iterator[str]:
-    if faults := _changed(one.file):
+def _check_evidence(proof: SignatureEvidence) -> Iterator[str]:
+    if faults := _check_file_intact(proof.file):
         yield from faults
-    elif one.sent is not None:
-        begun = hashlib.sha256(file_services.read_content(one.file)[: one.sent.size]).hexdigest()
-        if begun != one.sent.sha256:
+    elif proof.sent is not None:
+        prefix_sha256 = hashlib.sha256(
+            file_services.read_content(proof.file)[: proof.sent.size]
+        ).hexdigest()
+        if prefix_sha256 != proof.sent.sha256:
             yield "Den undertecknade filen är inte det protokoll som skickades till tjänsten."
-    elif one.by_digest and _digest(file_services.read_content(one.file)) != one.sha256:
+    elif (
+        proof.by_digest
+        and _read_signed_digest(file_services.read_content(proof.file)) != proof.sha256
+    ):
         yield "Underskriften gäller en annan fil än den låsta."
 
 
-def _digest(signature: bytes) -> str:
+def _read_signed_digest(signature: bytes) -> str:
     # The libraries take tens of megabytes that pages do without.
     from app.meetings.signing.services import cms  # noqa: PLC0415
 

@@ -346,7 +346,7 @@ def meeting(session: Session, found: YearDocument) -> Meeting | None:
     """Return the meeting that has the proposal on its agenda, or None."""
     if found.meeting_on is None:
         return None
-    about = agenda_queries.meetings_about(session, db.or_404(found.case_id))
+    about = agenda_queries.list_meetings_about_case(session, db.or_404(found.case_id))
     return next((one for one in about if one.held_on == found.meeting_on), None)
 
 

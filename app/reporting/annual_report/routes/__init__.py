@@ -31,7 +31,7 @@ from app.kernel.http.web import (
 )
 from app.kernel.mail import outbox
 from app.kernel.text.swedish import join_words
-from app.meetings.agenda.queries.by_link import can_log_in
+from app.meetings.agenda.queries.by_link import list_person_ids_with_login
 from app.reporting.annual_report import documents, domain, queries, services
 from app.reporting.annual_report.domain import (
     READ_DOCUMENT,
@@ -265,7 +265,7 @@ def _build_initiative_row(document: YearDocument, page: InitiativePage) -> dict[
 
 def _frozen(session: Session, found: YearDocument) -> dict[str, Any]:
     actor, awaited = require_actor(), queries.awaited(session, found)
-    able = can_log_in(session) if awaited else ()
+    able = list_person_ids_with_login(session) if awaited else ()
     cited = [DecisionCited(found.record_id, found.paragraph_label)] if found.record_id else []
     return {
         "may_write": actor.may(domain.WRITE_DOCUMENT),

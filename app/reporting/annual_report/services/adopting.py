@@ -25,7 +25,7 @@ from app.kernel.database import db
 from app.kernel.text.swedish import format_day
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda import services as agenda_services
-from app.meetings.agenda.services.annexes import add_stored, edit_annex
+from app.meetings.agenda.services.annexes import attach_stored_files, edit_annex
 from app.reporting.annual_report import domain, notifications, queries
 from app.reporting.annual_report.domain import DocumentEvent, DocumentState, PaperKind
 from app.reporting.annual_report.models import YearDocument
@@ -76,7 +76,7 @@ def _renew_annex(session: Session, actor: Actor, found: YearDocument) -> None:
     """Replace the annex and ruling of existing agenda items, leaving their text as it is."""
     for ahead in board_meetings(session):
         at = {"meeting_id": ahead.meeting_id, "case_id": db.or_404(found.case_id)}
-        if item := agenda_queries.item_about(session, **at):
+        if item := agenda_queries.find_item_about_case(session, **at):
             _exchange(session, actor, found, item, summoned=ahead.summoned)
             agenda_services.replace_ruling(session, actor, item, build_ruling(found, Verdict.ADOPT))
             stand_on(found, ahead.held_on)
@@ -87,7 +87,9 @@ def _exchange(
 ) -> None:
     """Replace an item's annex; after the kallelse, retitle it and notify the board."""
     frozen = db.or_404(found.frozen)
-    annex = agenda_queries.annex_of_document(session, item_id=item.id, file_version_id=frozen.id)
+    annex = agenda_queries.find_annex_of_document(
+        session, item_id=item.id, file_version_id=frozen.id
+    )
     if annex and summoned and annex.file_version_id != frozen.id:
         title = f"{found.title} (version {frozen.number}, utbytt den {format_day(clock.today())})"
         edit_annex(
@@ -103,7 +105,7 @@ def _exchange(
         )
         queue_reminder_email(session, letter, found)
     papers = [(found.title, frozen.id, "")]
-    add_stored(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)
+    attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)
 
 
 def reopen(session: Session, *, actor: Actor, document_id: int) -> None:
@@ -136,7 +138,7 @@ def place(session: Session, *, actor: Actor, document_id: int, meeting_id: int) 
     if meeting is None:
         raise DomainError("year_document.no_meeting", field="meeting_id")
     matter = _matter(session, found)
-    if agenda_queries.item_about(session, meeting_id=meeting_id, case_id=matter.case_id):
+    if agenda_queries.find_item_about_case(session, meeting_id=meeting_id, case_id=matter.case_id):
         _renew_annex(session, actor, found)
     else:
         board_matter = db.or_404(matters.find_matter(session, matter.case_id))

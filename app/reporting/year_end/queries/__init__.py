@@ -60,7 +60,7 @@ def of_year(session: Session, year: int) -> Year:
         duties={
             one.kind: one
             for during in (year - 1, year + 1)
-            for one in calendar.asked(session, during)
+            for one in calendar.list_duties(session, during)
             if duty_year(year, one.kind) == during
         },
         documents={
@@ -70,7 +70,7 @@ def of_year(session: Session, year: int) -> Year:
         wants_interim=organisation.get_charter(session).interim_report,
         has_budget=bool(budgets),
         budget_adopted_on=min((one.decided_on for one in budgets if one.decided_on), default=None),
-        began_on=calendar.began(session),
+        began_on=calendar.get_start_date(session),
         consulting=consultation is not None,
         booked_to=books.find_last_booked_day(session, year),
     )
@@ -117,7 +117,7 @@ def _events(*, year: int, before: int, after: int, first: date, last: date) -> d
 
 def meetings_of(session: Session, year: int, *, also: date | None) -> Sequence[Meeting]:
     """Return the meetings that have been held in a year, and those of one more day."""
-    return agenda_queries.meetings(
+    return agenda_queries.list_meetings_where(
         session,
         _during(Meeting.held_on, year) | (Meeting.held_on == also),
         Meeting.held_on <= clock.today(),

@@ -20,7 +20,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, db
 from app.meetings.minutes import services as minutes
 from app.meetings.signing import services as signing
-from app.meetings.signing.queries import attested_document
+from app.meetings.signing.queries import find_attested_document
 from app.site.archive import documents as texts
 from app.site.archive import queries
 from app.site.archive.domain import FileFacts, PackageFacts, RecordKind, written
@@ -35,8 +35,8 @@ def prepare(year: int) -> int:
     """
     with db.new_transaction() as session:
         for version in queries.attested_versions(session, year):
-            if attested_document(session, version.id) is None:
-                told = minutes.attested_version(session, version)
+            if find_attested_document(session, version.id) is None:
+                told = minutes.build_attested_minutes(session, version)
                 signing.make_attested_document(session, None, told)
         wanted = [paper for one in bundles(session, year) for paper in one.papers]
         wanted = [paper for paper in wanted if paper.kind is not RecordKind.EARLIER]

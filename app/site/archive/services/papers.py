@@ -23,8 +23,8 @@ from app.kernel.database import db
 from app.meetings.corrections import queries as corrections
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.minutes.domain.terms import SIGNER_WORDS, AttestationMethod, SignerRole
-from app.meetings.signing.domain import how_signed
-from app.meetings.signing.queries import attested_document
+from app.meetings.signing.domain import describe_signature
+from app.meetings.signing.queries import find_attested_document
 from app.reporting.annual_report import queries as annual
 from app.reporting.annual_report.domain import SignatureAnswer
 from app.site.archive import domain, queries
@@ -207,7 +207,7 @@ def _year_document(session: Session, one: YearDocument) -> Bundle:
 
 def _earlier(session: Session, year: int) -> Iterator[Bundle]:
     """Yield bundles for minutes from before Klubba, whose signatures are unknown."""
-    for one in legacy_minutes.of_year(session, year):
+    for one in legacy_minutes.list_minutes_of_year(session, year):
         records = [row for row in register.list_records(session, one.case_id) if row.moved_in]
         marks = [mark_of(one.case)] if one.case.confidentiality_provision else []
         marks += [
@@ -266,7 +266,7 @@ def _meeting(session: Session, versions: list[MinutesVersion]) -> Bundle:
 def _minutes(session: Session, version: MinutesVersion) -> Paper:
     """Build the paper of whole minutes or of an immediately attested §."""
     frozen = version.file_version
-    made = attested_document(session, version.id)
+    made = find_attested_document(session, version.id)
     others = [Other(frozen, "original", "Undertecknat original (Word)")]
     if made is not None:
         others.append(Other(made, "med-underskrifter", "Med underskrifterna ifyllda (Word)"))
@@ -301,7 +301,7 @@ def _signatures(version: MinutesVersion) -> Iterator[domain.ActFacts]:
     for one in version.attestations:
         agent = agents[one.person_id]
         day = agent.kind.replace("signatory", "signature"), one.attested_on
-        yield domain.ActFacts(how_signed(one), "justering", (day,), (agent,))
+        yield domain.ActFacts(describe_signature(one), "justering", (day,), (agent,))
 
 
 def _headings(data: dict[str, Any]) -> Iterator[str]:
@@ -327,7 +327,7 @@ def _evidence(session: Session, signed: Sequence[Attestation]) -> Iterator[Other
 
 
 def _corrections(session: Session, meeting_id: int) -> Iterator[Paper]:
-    for one in corrections.of_meeting(session, meeting_id):
+    for one in corrections.list_meeting_corrections(session, meeting_id):
         file = file_queries.get_file_version(session, one.file_version_id)
         day = clock.local_date(one.made_at)
         yield Paper(

@@ -18,11 +18,11 @@ def _known(saving: Saving, row: ImportRow) -> str:
     board = organisation.get_board(session).id
     if any(
         (one.body_id, one.held_on) == (board, row["held_on"])
-        for one in legacy_minutes.listed(session)
+        for one in legacy_minutes.list_minutes(session)
     ):
         return f"Sammanträdet {row['held_on']} har hållits, och protokollet är importerat."
-    plan = plans.plan(session, body_id=board, year=year)
-    for day in plans.days(session, plan, body_id=board, year=year):
+    plan = plans.find_plan(session, body_id=board, year=year)
+    for day in plans.list_year_days(session, plan, body_id=board, year=year):
         hours = day.hours
         if hours.held_on == row["held_on"] and (
             hours.starts_at == row["starts_at"]
@@ -35,11 +35,11 @@ def _known(saving: Saving, row: ImportRow) -> str:
 def _save(saving: Saving, row: ImportRow) -> None:
     board = organisation.get_board(saving.session).id
     facts = calendar_services.DayFacts(**row.values)
-    calendar_services.bring_day(saving.session, actor=saving.actor, body_id=board, facts=facts)
+    calendar_services.import_day(saving.session, actor=saving.actor, body_id=board, facts=facts)
 
 
 def _in_the_way(session: Session, made: Made) -> Iterator[str]:
-    for day in plans.become_meetings(session, made.get("planned_meeting", ())):
+    for day in plans.list_dates_with_meetings(session, made.get("planned_meeting", ())):
         yield f"Dagen {day} har blivit ett sammanträde. Ställ in det om det inte ska hållas."
 
 

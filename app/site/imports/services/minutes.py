@@ -34,7 +34,7 @@ def _check(context: Context, row: ImportRow) -> dict[str, str]:
 
 
 def _known(saving: Saving, _row: ImportRow) -> str:
-    found = legacy_minutes.with_file(saving.session, saving.content)
+    found = legacy_minutes.find_minutes_by_file_content(saving.session, saving.content)
     return f"Filen finns redan, som protokoll från {found.held_on}." if found else ""
 
 
@@ -47,11 +47,11 @@ def _save(saving: Saving, row: ImportRow) -> None:
     # No § number may be allocated between the check and the save
     counters.lock(session, series)
     numbers = {one.number for one in facts.paragraphs}
-    if given := numbers & minutes_queries.numbers_in(session, body_id, year):
+    if given := numbers & minutes_queries.list_used_numbers(session, body_id, year):
         raise DomainError(
             "moving_in.minutes_number", number=min(given), body=row["body"], year=year
         )
-    legacy_services.keep(
+    legacy_services.import_minutes(
         session,
         actor=saving.actor,
         body_id=body_id,
@@ -63,14 +63,14 @@ def _save(saving: Saving, row: ImportRow) -> None:
 
 
 def _highest(session: Session, body_id: int, year: int) -> int:
-    borne = legacy_minutes.numbers(session, body_id, year) | minutes_queries.numbers_in(
+    borne = legacy_minutes.list_paragraph_numbers(
         session, body_id, year
-    )
+    ) | minutes_queries.list_used_numbers(session, body_id, year)
     return max(borne, default=0)
 
 
 def _take_back(session: Session, _actor: Actor | None, made: Made) -> None:
-    found = [legacy_minutes.minutes(session, one) for one in made.get("earlier_minutes", ())]
+    found = [legacy_minutes.get_minutes(session, one) for one in made.get("earlier_minutes", ())]
     added = legacy_minutes.list_paragraphs(session, made.get("earlier_paragraph", ()))
     series = sorted({(p.minutes.body_id, p.minutes.held_on.year) for p in added})
     for row in (*added, *found):

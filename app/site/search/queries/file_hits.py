@@ -15,8 +15,8 @@ from app.kernel.text.sensitive import mask_personal_numbers
 from app.meetings.agenda.domain import AGENDA_OPEN
 from app.meetings.agenda.models import Annex, Meeting
 from app.meetings.agenda.policies import PLAN_MEETINGS, READ_AGENDA
-from app.meetings.agenda.queries.agenda import annexes
-from app.meetings.agenda.queries.sent import papers
+from app.meetings.agenda.queries.agenda import list_annexes
+from app.meetings.agenda.queries.sent import load_papers
 from app.meetings.legacy_minutes.models import EarlierMinutes
 from app.meetings.legacy_minutes.policies import READ_EARLIER
 from app.site.search.domain import Holder, Told
@@ -102,9 +102,9 @@ def _list_annexes(session: Session, actor: Actor, ids: Collection[int]) -> Itera
             continue
         written = PLAN_MEETINGS.allows(actor) or meeting.state not in AGENDA_OPEN
         rows = (
-            annexes(session, meeting.id)
+            list_annexes(session, meeting.id)
             if written
-            else papers(session, meeting, written=False).annexes
+            else load_papers(session, meeting, as_draft=False).annexes
         )
         for annex in rows:
             if annex.file_version_id in ids:

@@ -41,7 +41,7 @@ from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.meetings.legacy_minutes.models import EarlierMinutes, EarlierParagraph
 from app.meetings.legacy_minutes.policies import READ_EARLIER
 from app.meetings.minutes.models import MinutesVersion, Paragraph
-from app.meetings.minutes.policies import READ_MINUTES, taken_by
+from app.meetings.minutes.policies import READ_MINUTES, select_meetings_minuted_by
 from app.meetings.signing.models import AttestedDocument
 from app.site.search.domain import Kind
 from app.site.search.queries.files import select_registered
@@ -67,7 +67,7 @@ def readable(actor: Actor | None, bodies: tuple[int, ...], today: date) -> dict[
     }
     if actor is None:
         return found
-    taken = Meeting.id.in_(taken_by(actor.person_id))
+    taken = Meeting.id.in_(select_meetings_minuted_by(actor.person_id))
     minutes = select(Meeting.id).where(or_(_meetings(READ_MINUTES, actor, bodies), taken))
     own = minutes.cte("minutes_read")
     read = select(own.c.id)
@@ -102,8 +102,8 @@ def readable(actor: Actor | None, bodies: tuple[int, ...], today: date) -> dict[
 def _agendas(actor: Actor, agenda: ColumnElement[bool], read: Ids) -> dict[Kind, Ids]:
     """Select the agenda items as written or the agendas as sent, whichever the actor reads.
 
-    This mirrors ``agenda.queries.sent.papers``. An item that has become a readable § is found there
-    instead.
+    This mirrors ``agenda.queries.sent.load_papers``. An item that has become a readable § is found
+    there instead.
     """
     unsent = and_(Meeting.state.in_(UNSENT), Meeting.calendar_sequence == 0)
     writes = PLAN_MEETINGS.allows(actor)
@@ -152,14 +152,14 @@ def _files(actor: Actor, bodies: tuple[int, ...]) -> Ids:
             .join(Record, Record.id == RecordFile.record_id)
             .join(EarlierMinutes, EarlierMinutes.case_id == Record.case_id)
             .where(EarlierMinutes.body_id.in_(read), Record.moved_in, Record.struck_at.is_(None))
-            .where(EarlierMinutes.id.not_in(legacy_minutes.marked()))
+            .where(EarlierMinutes.id.not_in(legacy_minutes.select_secret_minutes_ids()))
             .where(RecordFile.file_version_id.not_in(_closed_files()))
         )
     return select(union_all(held, annexes).subquery().c[0])
 
 
 def _is_sent() -> ColumnElement[bool]:
-    """Build the condition that an annex is open to others than the office (``annex_read``)."""
+    """Build the condition that an annex is open to others than the office (``get_annex_for_reader``)."""
     newest = (
         select(Summons.file_version_id)
         .where(Summons.meeting_id == Meeting.id, Summons.file_version_id.is_not(None))
@@ -208,7 +208,9 @@ def _earlier(actor: Actor, bodies: tuple[int, ...]) -> dict[Kind, Ids]:
     minutes = select(EarlierMinutes.id).where(EarlierMinutes.body_id.in_(read))
     paragraphs = select(EarlierParagraph.id).where(EarlierParagraph.minutes_id.in_(minutes))
     if not READ_REGISTER.allows(actor):
-        paragraphs = paragraphs.where(EarlierParagraph.minutes_id.not_in(legacy_minutes.marked()))
+        paragraphs = paragraphs.where(
+            EarlierParagraph.minutes_id.not_in(legacy_minutes.select_secret_minutes_ids())
+        )
     return {Kind.EARLIER_MEETING: minutes, Kind.EARLIER_PARAGRAPH: paragraphs}
 
 

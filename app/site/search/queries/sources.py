@@ -33,7 +33,7 @@ from app.meetings.agenda.models import AgendaItem, Meeting, ProposalClause, Summ
 from app.meetings.legacy_minutes.domain import join_text
 from app.meetings.legacy_minutes.models import EarlierMinutes, EarlierParagraph
 from app.meetings.minutes.domain.facts import WRITING_STATES
-from app.meetings.minutes.domain.terms import label
+from app.meetings.minutes.domain.terms import format_label
 from app.meetings.minutes.models import DecisionClause, MinutesVersion, Paragraph
 from app.site.search.domain import Kind, Told
 
@@ -100,7 +100,7 @@ def _paragraphs(session: Session, ids: Ids) -> Iterator[Told]:
     for row in session.execute(rows):
         one, year = row.Paragraph, row.held_on.year
         name = (
-            label(charter.get_paragraph_pattern(row.body_id, year), one.number, year)
+            format_label(charter.get_paragraph_pattern(row.body_id, year), one.number, year)
             if one.number
             else ""
         )

@@ -12,7 +12,7 @@ from app.association.accounts.queries import LoginState
 from app.association.accounts.routes.bindings import list_comparison_tasks
 from app.association.accounts.services import entry_links, factors, identities, strong
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.queries.by_link import can_log_in
+from app.meetings.agenda.queries.by_link import list_person_ids_with_login
 from tests.factories.people import PASSWORD, create_login, create_person
 from tests.support.oidc_provider import bind, come_back, configured
 from tests.support.second_factor import code_for
@@ -61,7 +61,7 @@ def test_an_invitation_binds_once_and_needs_no_password(
     assert list_bound(db_session) == [(bo.user.id, "bo", True)]
     assert (bo.user.password_hash, late.get(link).status_code) == (None, 410)
     assert queries.person(db_session, bo.id).login is LoginState.ACTIVE
-    assert bo.id in can_log_in(db_session)
+    assert bo.id in list_person_ids_with_login(db_session)
     assert outbox()[-1].heading == "Kopplingen till BankID är klar"
     with pytest.raises(DomainError, match="login_used"):
         services.remove_person(db_session, actor=None, person_id=bo.id)
@@ -179,7 +179,7 @@ def test_another_name_waits_for_the_office(provider, client, new_client, db_sess
     provider.visit(browser, find_button(browser, invite(db_session, bo)), **bosse)
     assert "Kansliet jämför namnen" in provider.visit(browser, EID, **bosse).words
     assert not is_logged_in(browser)
-    assert bo.id not in can_log_in(db_session)
+    assert bo.id not in list_person_ids_with_login(db_session)
     review = f"/forbundet/personer/{bo.id}/kopplingar/{bo.user.bindings[0].id}"
     assert review in client.get(f"/forbundet/personer/{bo.id}").text
     with client.application.test_request_context():

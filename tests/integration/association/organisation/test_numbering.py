@@ -178,7 +178,7 @@ def test_rule_num_the_list_of_decisions_tells_why_numbers_are_missing(
     db_session, world, client, sign_in
 ):
     meeting, _version = cycle.frozen(db_session, world)
-    minutes_services.unlock(db_session, actor=None, meeting=meeting, reason="Skrivfel")
+    minutes_services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Skrivfel")
     cycle.attested(db_session, world, cycle.date(2016, 12, 9))
     sign_in(client, world.director)
 

@@ -138,7 +138,9 @@ def test_a_commission_of_an_earlier_release_stops_the_lock_if_its_clause_was_rew
     paragraph = given.session.get(Paragraph, commission.paragraph_id)
     paragraph.draft = commission.clause_key = None
     paragraph.clauses[-1].text = reworded = CLAUSE.replace("31 januari", "1 maj")
-    problems = freezing.missing(given.session, cycle.facts(given.session, given.meeting))
+    problems = freezing.list_freezing_problems(
+        given.session, cycle.facts(given.session, given.meeting)
+    )
     own = [problem.code for problem in problems if problem.position == paragraph.position]
     assert own == ["freeze.assignment_not_said"]
 
@@ -278,7 +280,7 @@ def test_what_came_up_when_due_is_reported_once_that_meeting_is_attested(
     services.bring_up_due(given.session)
     meeting = cycle.summoned(given.session, world, date(2017, 1, 31))
     [due] = queue(given.session)
-    waiting.take_up(given.session, actor=given.actor, meeting=meeting, waiting_id=due.id)
+    waiting.take_up_matter(given.session, actor=given.actor, meeting=meeting, waiting_id=due.id)
     later("2017-02-01T12:00")
     given.meeting = cycle.hold(given.session, world, meeting)
     treated = next(
@@ -319,7 +321,7 @@ def test_a_report_comes_up_again_after_it_was_due_at_a_meeting(given, later, wor
         ends_at=time(15),
         place="Norrsele",
     )
-    waiting.take_up(given.session, actor=given.actor, meeting=meeting, waiting_id=due.id)
+    waiting.take_up_matter(given.session, actor=given.actor, meeting=meeting, waiting_id=due.id)
     given.report(made)
     _, told = queue(given.session)
     assert due.dropped_at is None
@@ -399,7 +401,7 @@ def come_up(given, later, day, outcome=None):
     meeting = cycle.summoned(given.session, given.world, day)
     [matter] = (one for one in queue(given.session) if one.waits)
     at = {"actor": given.actor, "meeting": meeting}
-    item = waiting.take_up(given.session, waiting_id=matter.id, **at)
+    item = waiting.take_up_matter(given.session, waiting_id=matter.id, **at)
     later(f"{day}T18:00")
     given.meeting = cycle.hold(given.session, given.world, meeting)
     if outcome:
@@ -421,7 +423,9 @@ def test_a_tabled_report_counts_when_it_comes_up_again_unless_one_was_given_mean
     if meanwhile:
         given.report(made)
         told = queue(given.session)[-1]
-        waiting.drop(given.session, actor=given.actor, waiting_id=told.id, reason="Väntar redan")
+        waiting.drop_matter(
+            given.session, actor=given.actor, waiting_id=told.id, reason="Väntar redan"
+        )
 
     come_up(given, later, date(2017, 2, 24))
 

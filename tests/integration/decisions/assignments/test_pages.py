@@ -36,7 +36,7 @@ def give(browser, place, **values):
 
 
 def attest(session, world, meeting):
-    version = freezing.freeze(session, actor=cycle.office(world), meeting=meeting)
+    version = freezing.freeze_minutes(session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(session, meeting, version, user)
     session.commit()
@@ -57,7 +57,7 @@ def test_a_withdrawn_paragraph_is_not_locked_while_it_gives_a_commission(
     asked = browser.get(f"{here}/utfall").form()
     browser.post(f"{here}/utfall", data=asked | {"outcome": "withdrawn"})
 
-    problems = freezing.missing(db_session, cycle.facts(db_session, meeting))
+    problems = freezing.list_freezing_problems(db_session, cycle.facts(db_session, meeting))
     place = place_of(db_session, meeting)
     own = [problem.code for problem in problems if problem.position == place]
     assert own == ["freeze.withdrawn_decides"]

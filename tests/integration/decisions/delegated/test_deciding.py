@@ -27,7 +27,9 @@ URGENT = {"kind": DecisionKind.URGENT, "urgency": "Kursen börjar i morgon.", "g
 
 
 def waiting(db_session, world):
-    rows = agenda_queries.waiting(db_session, body_id=world.board.id, day=date(2017, 2, 24))
+    rows = agenda_queries.list_waiting_matters(
+        db_session, body_id=world.board.id, day=date(2017, 2, 24)
+    )
     return [row.heading for row in rows]
 
 
@@ -116,8 +118,8 @@ def test_a_registered_decision_is_never_changed(db_session, decide):
 
 
 def take_up(db_session, director, meeting, decision):
-    matter = agenda_queries.matter_from(db_session, f"delegated_decision:{decision.id}")
-    return waiting_services.take_up(
+    matter = agenda_queries.find_matter_by_source(db_session, f"delegated_decision:{decision.id}")
+    return waiting_services.take_up_matter(
         db_session, actor=director, meeting=meeting, waiting_id=matter.id
     )
 
@@ -129,7 +131,7 @@ def test_rule_f17_k16_a_decision_is_unreported_until_its_paragraph_is_attested(
     meeting = make.create_meeting(db_session, world)
     one, other = (take_up(db_session, director, meeting, made) for made in (first, second))
     assert one.id == other.id
-    agenda_services.wait(
+    agenda_services.enqueue_matter(
         db_session,
         actor=director,
         body_id=world.board.id,
@@ -137,8 +139,12 @@ def test_rule_f17_k16_a_decision_is_unreported_until_its_paragraph_is_attested(
         kind="decision",
         heading="Annat",
     )
-    wished = agenda_queries.waiting(db_session, body_id=world.board.id, day=meeting.held_on)[-1]
-    waiting_services.take_up(db_session, actor=director, meeting=meeting, waiting_id=wished.id)
+    wished = agenda_queries.list_waiting_matters(
+        db_session, body_id=world.board.id, day=meeting.held_on
+    )[-1]
+    waiting_services.take_up_matter(
+        db_session, actor=director, meeting=meeting, waiting_id=wished.id
+    )
     board.opened(db_session, world, meeting)
     assert len(queries.unreported(db_session)) == 3
 
@@ -176,7 +182,7 @@ def test_what_the_meeting_did_not_treat_waits_again(db_session, world, director,
 
 @pytest.mark.parametrize("outcome", [Outcome.NONE, Outcome.TABLED])
 def test_a_committees_minutes_are_notified_once_or_wait_again(db_session, world, director, outcome):
-    told = agenda_services.wait(
+    told = agenda_services.enqueue_matter(
         db_session,
         actor=director,
         body_id=world.board.id,
@@ -186,7 +192,9 @@ def test_a_committees_minutes_are_notified_once_or_wait_again(db_session, world,
         source="committee:1",
     )
     meeting = make.create_meeting(db_session, world)
-    item = waiting_services.take_up(db_session, actor=director, meeting=meeting, waiting_id=told.id)
+    item = waiting_services.take_up_matter(
+        db_session, actor=director, meeting=meeting, waiting_id=told.id
+    )
     board.opened(db_session, world, meeting)
     (paragraph,) = db_session.query(Paragraph).filter_by(agenda_item_id=item.id)
     set_outcome(

@@ -42,7 +42,7 @@ def going(session, world, places):
                 dispatch_to=places[one.place],
                 confirmed=True,
             )
-    return meeting, freezing.freeze(session, actor=cycle.office(world), meeting=meeting)
+    return meeting, freezing.freeze_minutes(session, actor=cycle.office(world), meeting=meeting)
 
 
 @pytest.fixture

@@ -46,7 +46,7 @@ def rejected(db_session, world, clock):
                 confirmed=True,
             )
     session.close_meeting(db_session, actor=actor, meeting=meeting, closed_at=time(14))
-    version = freezing.freeze(db_session, actor=actor, meeting=meeting)
+    version = freezing.freeze_minutes(db_session, actor=actor, meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)
     db_session.flush()

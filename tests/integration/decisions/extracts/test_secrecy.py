@@ -10,7 +10,7 @@ from app.decisions.extracts.domain import Way
 from app.documents.screening.models import FindingApproval
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import AgendaItem
-from app.meetings.corrections.domain import WantedCorrection
+from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.minutes.domain.facts import StatementFacts
 from app.meetings.minutes.domain.terms import StatementKind
 from app.meetings.minutes.models import Paragraph
@@ -88,7 +88,7 @@ def test_rule_gdpr_a_rattelse_is_looked_through_too(db_session, world):
     paragraph = db_session.get_one(Paragraph, immediately.the_paragraph(db_session, meeting).id)
     assert queries.finds(db_session, [paragraph]) == []
 
-    correct(db_session, world, meeting, WantedCorrection.of(WANTED.was, "850101-1236", "Fel."))
+    correct(db_session, world, meeting, CorrectionRequest.of(WANTED.was, "850101-1236", "Fel."))
 
     assert [one.where for one in queries.finds(db_session, [paragraph])] == [
         f"§ {paragraph.number}"

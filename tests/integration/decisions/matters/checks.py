@@ -237,7 +237,10 @@ def _read_documents(office, case, paragraph, number):
         session, actor=office.actor, application_id=case.application_id
     )
     session.flush()
-    stored = {"minutes": minutes.current_version(session, meeting.id, by_itself), "letter": letter}
+    stored = {
+        "minutes": minutes.find_current_version(session, meeting.id, by_itself),
+        "letter": letter,
+    }
     agreement = agreements.agreement(session, case.application_id)
     # A signed agreement is never rewritten; a later cut stands beside it.
     is_current = case.offered_for == find_in_effect(office.paragraphs, case)

@@ -45,7 +45,7 @@ from app.meetings.agenda.models import AgendaItem, Meeting, WaitingMatter
 from app.meetings.agenda.queries import agenda as agenda_queries
 from app.meetings.agenda.services import agenda, planning, restoring, summoning, waiting
 from app.meetings.corrections import services as corrections
-from app.meetings.corrections.domain import WantedCorrection
+from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.domain import freezing as lock_rules
@@ -256,7 +256,7 @@ class Office:
         return {"actor": self.actor, "application_id": case.application_id}
 
     def _read(self, paragraph):
-        facts = minutes.minutes_whole(self.session, paragraph.meeting.id)
+        facts = minutes.load_minutes(self.session, paragraph.meeting.id)
         return facts, facts.by_id(paragraph.id)
 
     def _choose(self, case, percent):
@@ -385,7 +385,7 @@ class Office:
 
     @action(4, _list_queued)
     def take_up(self, queued):
-        waiting.take_up(self.session, waiting_id=queued.id, **self._at(self._find_meeting()))
+        waiting.take_up_matter(self.session, waiting_id=queued.id, **self._at(self._find_meeting()))
 
     @action(30, meetings_in("planned", "drafting"))
     def send(self, meeting):
@@ -425,13 +425,13 @@ class Office:
         proposed = meeting.proposals[case] if item.ruling else None
         agenda.remove_item(self.session, item_id=item.id, **self._at(meeting))
         self.session.flush()
-        entry = agenda_queries.removed(self.session, meeting.id)[0]
+        entry = agenda_queries.list_removal_entries(self.session, meeting.id)[0]
         meeting.removed.append((entry.id, case, proposed))
 
     @action(15, meetings_in(*BEFORE_OPENING, where=lambda meeting: meeting.removed))
     def put_back_item(self, meeting):
         entry_id, case, proposed = meeting.removed.pop()
-        restoring.put_back(self.session, entry_id=entry_id, **self._at(meeting))
+        restoring.restore_removed(self.session, entry_id=entry_id, **self._at(meeting))
         if proposed:
             meeting.proposals[case] = proposed
 
@@ -441,7 +441,7 @@ class Office:
         session, world, at = self.session, self.world, self._at(meeting)
         self.test_clock.stop(f"{max(meeting.day, clock.today())}T17:00")
         open_meeting(session, **at)
-        people = {p.person_id: p.id for p in minutes.minutes_whole(session, meeting.id).attendees}
+        people = {p.person_id: p.id for p in minutes.load_minutes(session, meeting.id).attendees}
         chair, secretary, attester = (people[user.person_id] for user in cycle.signers(world))
         set_duties(
             session,
@@ -455,7 +455,7 @@ class Office:
         )
         close_meeting(session, closed_at=time(14), **at)
         by_id = {case.case_id: case for case in self.cases}
-        for row in minutes.minutes_whole(session, meeting.id).paragraphs:
+        for row in minutes.load_minutes(session, meeting.id).paragraphs:
             if case := by_id.get(row.case_id):
                 proposed = meeting.proposals[case] if row.proposed_ruling else None
                 self.paragraphs.append(
@@ -471,7 +471,7 @@ class Office:
         self._enter(paragraph, *self._build_ruling(paragraph.case, percent))
 
     def _enter(self, paragraph, grant, ruling):
-        minutes_services.state_ruling(self.session, ruling=ruling, **self._in(paragraph))
+        minutes_services.set_ruling(self.session, ruling=ruling, **self._in(paragraph))
         paragraph.enter(grant)
 
     @action(30, open_paragraphs(lambda p: not (p.entered or p.answers)), percent=PERCENTS)
@@ -715,15 +715,17 @@ class Office:
     @action(14, meetings_in(*WRITING, where=lambda meeting: not meeting.is_blocked))
     def lock(self, meeting):
         meeting.is_blocked = True
-        freezing.freeze(self.session, without_unsaved=True, **self._at(meeting))
+        freezing.freeze_minutes(self.session, without_unsaved=True, **self._at(meeting))
         meeting.is_blocked = False
 
     @action(50, meetings_in(*WRITING, where=lambda meeting: meeting.is_blocked), yes=BOOLEANS)
     def mend_and_lock(self, meeting, yes):
         """Do what the lock asks for, one problem at a time."""
         for _ in range(8):
-            facts = minutes.minutes_whole(self.session, meeting.id)
-            problems = lock_rules.stops(freezing.missing(self.session, facts))
+            facts = minutes.load_minutes(self.session, meeting.id)
+            problems = lock_rules.filter_blocking(
+                freezing.list_freezing_problems(self.session, facts)
+            )
             by_place = {p.place: p for p in self.paragraphs if p.meeting is meeting and p.is_open}
             problem = next((each for each in problems if each.position in by_place), None)
             if problem is None:
@@ -751,10 +753,10 @@ class Office:
 
     @action(4, meetings_in("frozen"))
     def unlock(self, meeting):
-        freezing.unlock(self.session, reason="Ett skrivfel", **self._at(meeting))
+        freezing.unlock_minutes(self.session, reason="Ett skrivfel", **self._at(meeting))
 
     def _sign(self, meeting, paragraph_id=None):
-        version = minutes.current_version(self.session, meeting.id, paragraph_id)
+        version = minutes.find_current_version(self.session, meeting.id, paragraph_id)
         try:
             for user in cycle.signers(self.world):
                 immediately.sign(self.session, version, user)
@@ -789,11 +791,11 @@ class Office:
         grant, ruling = self._build_ruling(paragraph.case, percent)
         arguments = self._at(paragraph.meeting) | {
             "number": self.session.get_one(Paragraph, paragraph.id).number,
-            "wanted": WantedCorrection("", "", "Fel belopp", ruling),
+            "wanted": CorrectionRequest("", "", "Fel belopp", ruling),
         }
-        sha256 = corrections.prepare(self.session, **arguments).sha256
+        sha256 = corrections.prepare_correction(self.session, **arguments).sha256
         proof = strong(self.session, self.world.director, PASSWORD)
-        corrections.correct(self.session, sha256=sha256, strong=proof, **arguments)
+        corrections.sign_correction(self.session, sha256=sha256, strong=proof, **arguments)
         paragraph.corrected = grant
 
     @action(3, cases(lambda office, case: not is_pending(office, case)))

@@ -8,7 +8,7 @@ from app.decisions.matters.services.invariants import list_violations
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes import queries
 from app.meetings.minutes.domain.drafts import RULING_KEY
-from app.meetings.minutes.domain.terms import Weight
+from app.meetings.minutes.domain.terms import Severity
 from app.meetings.minutes.services import freezing
 from app.meetings.minutes.services.session import close_meeting
 from tests.factories import board, cycle, immediately
@@ -93,8 +93,8 @@ class Sitting:
         self.submit("omrostning", sides=f"{yes}-{no}", **choices, **fields)
 
     def list_problems(self):
-        problems = freezing.missing(self.session, self.facts)
-        return [p.code for p in problems if p.weight is Weight.ERROR and p.position == self.place]
+        problems = freezing.list_freezing_problems(self.session, self.facts)
+        return [p.code for p in problems if p.weight is Severity.ERROR and p.position == self.place]
 
     def assert_lock_refuses(self, code, field=None):
         """Try to lock. With a ``field``, follow the refusal's link and find it there."""
@@ -112,7 +112,7 @@ class Sitting:
             )
 
     def _lock(self):
-        version = freezing.fingerprint(self.session, self.facts)
+        version = freezing.compute_fingerprint(self.session, self.facts)
         return self.office.post(f"{self.home}/las", data={"version": version})
 
     def lock(self):
@@ -120,7 +120,7 @@ class Sitting:
         assert page.status_code == 303, page.words
 
     def sign(self):
-        version = queries.current_version(self.session, self.meeting.id)
+        version = queries.find_current_version(self.session, self.meeting.id)
         for user in cycle.signers(self.world):
             immediately.sign(self.session, version, user)
         assert list_violations(self.session) == []

@@ -19,7 +19,7 @@ from app.funding.payments.services import requesting
 from app.funding.rulings import queries
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes import exchange
-from app.meetings.minutes.domain.decision import decide
+from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.drafts import RULING_KEY
 from app.meetings.minutes.domain.terms import Outcome
 from tests.factories import board, cycle
@@ -271,7 +271,7 @@ def test_ruling_motion_and_ballot_survive_export_and_import(
     assert (after.draft, after.clauses) == (before.draft, before.clauses)
     assert after.proposed_ruling == before.proposed_ruling
     assert ballot.yes.motion_id == motion.id
-    assert decide(facts, after).ruling == after.ruling == motion.ruling == before.ruling
+    assert compute_decision(facts, after).ruling == after.ruling == motion.ruling == before.ruling
     assert sum_ruling(after.ruling) == 200_000
     assert exchange.export_meeting(session, day) == content
 

@@ -19,7 +19,7 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, format_error
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import ItemKind
-from app.meetings.agenda.queries.agenda import removed
+from app.meetings.agenda.queries.agenda import list_removal_entries
 from app.meetings.agenda.services import agenda
 from tests.factories import board, cycle, earlier_release
 from tests.factories.meetings import create_meeting
@@ -99,15 +99,15 @@ def test_an_item_is_not_put_back_while_another_meeting_has_the_application(
     application = board.ready(db_session, world)
     first = board.placed(db_session, world, application)
     where = {"meeting_id": first.id, "case_id": application.case_id}
-    item = agenda_queries.item_about(db_session, **where)
+    item = agenda_queries.find_item_about_case(db_session, **where)
     agenda.remove_item(db_session, actor=cycle.office(world), meeting=first, item_id=item.id)
     board.placed(db_session, world, application, create_meeting(db_session, world, held_on=NEXT))
-    (entry,) = removed(db_session, first.id)
+    (entry,) = list_removal_entries(db_session, first.id)
 
     page = office.post(f"/sammantraden/{HELD_ON}/borttaget/{entry.id}", follow_redirects=True)
 
     assert format_error(DomainError("agenda.matter_elsewhere")) in page.words
-    assert agenda_queries.item_about(db_session, **where) is None
+    assert agenda_queries.find_item_about_case(db_session, **where) is None
     assert queries.proposal(db_session, application.id).meeting_on == NEXT
 
 

@@ -132,7 +132,7 @@ def hold_on_assignment(session, world):
     cycle.freeze_and_sign(session, world, first)
     assigning.bring_up_due(session)
     meeting = create_meeting(session, world)
-    waiting.take_up(
+    waiting.take_up_matter(
         session, actor=actor, meeting=meeting, waiting_id=session.query(WaitingMatter).one().id
     )
     return assignment, hold(session, world, meeting)

@@ -47,7 +47,7 @@ def test_rule_imm_the_minutes_have_their_own_notice_beside_it_and_alone_take_the
 ):
     meeting, paragraph_id = alone
     clock.stop("2016-11-23T09:00")
-    version = freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)
     db_session.flush()
@@ -115,7 +115,7 @@ def test_rule_imm_the_meetings_page_tells_the_two_notices_apart(
     db_session, world, physical, alone, as_user
 ):
     meeting, _ = alone
-    version = freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)
 

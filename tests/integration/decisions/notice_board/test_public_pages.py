@@ -67,7 +67,7 @@ def test_minutes_notice_and_proof_tell_both_days_of_a_meeting(db_session, world,
     meeting = cycle.drafted(db_session, world)
     minutes = db_session.scalars(select(Minutes).where(Minutes.meeting_id == meeting.id)).one()
     minutes.closed_on = date(2016, 11, 19)
-    version = freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)
 
@@ -376,5 +376,5 @@ def test_the_overview_of_a_signer_holds_the_task_until_it_is_done(db_session, wo
     assert words in signer.get("/oversikt").words
     cycle.sign(db_session, meeting, version, world.chair)
     assert words not in signer.get("/oversikt").words
-    minutes_services.unlock(db_session, actor=None, meeting=meeting, reason="Skrivfel")
+    minutes_services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Skrivfel")
     assert words not in signer.get("/oversikt").words

@@ -132,7 +132,9 @@ def test_rule_pc_all_answers_decide_and_the_votes_are_printed(
     (record,) = register.list_records(db_session, found.case_id)
     assert record.content == "Per capsulam 1/2017, Medfinansiering av föräldrakurs"
     assert sealing.find_export(db_session, found.file_version_id, sealed=True) is not None
-    rows = agenda_queries.waiting(db_session, body_id=world.board.id, day=date(2017, 2, 24))
+    rows = agenda_queries.list_waiting_matters(
+        db_session, body_id=world.board.id, day=date(2017, 2, 24)
+    )
     assert [row.heading for row in rows] == [f"{found.label}, {found.heading}"]
     assert "4 ja och 1 nej" in outbox()[-1].body
     assert [one.id for one in queries.of_case(db_session, found.case_id)] == [found.id]
@@ -284,9 +286,11 @@ def decided(world, asked, say):
 
 def take_up(db_session, director, world):
     meeting = make.create_meeting(db_session, world)
-    (row,) = agenda_queries.waiting(db_session, body_id=world.board.id, day=meeting.held_on)
-    item = waiting.take_up(db_session, actor=director, meeting=meeting, waiting_id=row.id)
-    agenda_services.wait(
+    (row,) = agenda_queries.list_waiting_matters(
+        db_session, body_id=world.board.id, day=meeting.held_on
+    )
+    item = waiting.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=row.id)
+    agenda_services.enqueue_matter(
         db_session,
         actor=director,
         body_id=world.board.id,
@@ -294,8 +298,10 @@ def take_up(db_session, director, world):
         kind="decision",
         heading="Annat",
     )
-    wished = agenda_queries.waiting(db_session, body_id=world.board.id, day=meeting.held_on)[-1]
-    waiting.take_up(db_session, actor=director, meeting=meeting, waiting_id=wished.id)
+    wished = agenda_queries.list_waiting_matters(
+        db_session, body_id=world.board.id, day=meeting.held_on
+    )[-1]
+    waiting.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=wished.id)
     board.opened(db_session, world, meeting)
     return meeting, item
 

@@ -43,7 +43,9 @@ def test_rule_o5_the_database_refuses_to_publish_what_is_not_attested(db_session
     voided, void = cycle.frozen(db_session, world, cycle.HELD.replace(month=12, day=2))
     from app.meetings.minutes import services as minutes_services
 
-    minutes_services.unlock(db_session, actor=cycle.office(world), meeting=voided, reason="Fel")
+    minutes_services.unlock_minutes(
+        db_session, actor=cycle.office(world), meeting=voided, reason="Fel"
+    )
     db_session.flush()
 
     for version in (waiting, void):

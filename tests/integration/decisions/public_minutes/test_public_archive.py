@@ -315,9 +315,9 @@ def test_rule_unl_a_correction_is_told_at_once_and_stands_at_its_paragraph_in_th
 
 def correct(session, office, meeting, number, *, was, should_be, **values):
     """Insert a rättelse directly, as the correction service would."""
-    version = minutes_queries.current_version(session, meeting.id)
+    version = minutes_queries.find_current_version(session, meeting.id)
     paragraph = next(
-        one for one in minutes_queries.paragraphs_of(session, meeting.id) if one.number == number
+        one for one in minutes_queries.list_paragraphs(session, meeting.id) if one.number == number
     )
     session.add(
         Correction(

@@ -57,7 +57,9 @@ class Desk:
     def duties(self):
         self.session.expire_all()
         return {
-            one.kind: one.reference for one in calendar.asked(self.session, 2017) if one.done_on
+            one.kind: one.reference
+            for one in calendar.list_duties(self.session, 2017)
+            if one.done_on
         }
 
 

@@ -67,7 +67,7 @@ def test_members_answer_once_each_and_the_board_gets_the_views_as_an_annex(
     assert "Samrådet är avslutat" in member.post(link, data=late).words
     desk.fill("/budget/2018/1/styrelsen", meeting=meeting.id)
     case_id = queries.budget_year(desk.session, 2018).case_id
-    item = agenda_queries.item_about(desk.session, meeting_id=meeting.id, case_id=case_id)
+    item = agenda_queries.find_item_about_case(desk.session, meeting_id=meeting.id, case_id=case_id)
     titles = desk.session.scalars(select(Annex.title).order_by(Annex.id))
     assert [one[:13] for one in titles] == ["Förslag till ", "Medlemssamråd"]
     assert "2 av 5 medlemmar har svarat" in item.background

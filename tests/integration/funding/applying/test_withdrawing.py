@@ -146,7 +146,7 @@ class TestWithdrawFromAnAgenda:
         meeting = board.placed(db_session, world, application)
         submissions.withdraw(db_session, actor=applicant, application_id=application.id)
         assert application.state is ApplicationState.WITHDRAWN
-        assert not agenda_queries.item_about(
+        assert not agenda_queries.find_item_about_case(
             db_session, meeting_id=meeting.id, case_id=application.case_id
         )
 

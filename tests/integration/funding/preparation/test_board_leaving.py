@@ -12,7 +12,7 @@ from app.funding.rulings import queries
 from app.funding.rulings.services import proposals
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries as agenda_queries
-from app.meetings.agenda.queries.agenda import removed
+from app.meetings.agenda.queries.agenda import list_removal_entries
 from app.meetings.agenda.services import agenda, planning, restoring, summoning
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services import outcomes, writing
@@ -39,12 +39,16 @@ def _take_off(session, world, application, _meeting):
 
 
 def _remove_item(session, world, application, meeting):
-    item = agenda_queries.item_about(session, meeting_id=meeting.id, case_id=application.case_id)
+    item = agenda_queries.find_item_about_case(
+        session, meeting_id=meeting.id, case_id=application.case_id
+    )
     agenda.remove_item(session, actor=cycle.office(world), meeting=meeting, item_id=item.id)
 
 
 def _point_elsewhere(session, world, application, meeting):
-    item = agenda_queries.item_about(session, meeting_id=meeting.id, case_id=application.case_id)
+    item = agenda_queries.find_item_about_case(
+        session, meeting_id=meeting.id, case_id=application.case_id
+    )
     agenda.edit_item(
         session,
         actor=cycle.office(world),
@@ -116,9 +120,11 @@ def test_a_case_that_is_put_back_is_on_the_agenda_again(db_session, world, appli
     meeting = board.placed(db_session, world, application)
     leave(db_session, world, application, meeting)
     db_session.flush()
-    (entry,) = removed(db_session, meeting.id)
+    (entry,) = list_removal_entries(db_session, meeting.id)
 
-    restoring.put_back(db_session, actor=cycle.office(world), meeting=meeting, entry_id=entry.id)
+    restoring.restore_removed(
+        db_session, actor=cycle.office(world), meeting=meeting, entry_id=entry.id
+    )
 
     assert application.state is ApplicationState.ON_AGENDA
     assert queries.proposal(db_session, application.id).meeting_on == meeting.held_on

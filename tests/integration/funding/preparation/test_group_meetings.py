@@ -209,7 +209,7 @@ def test_the_latest_report_is_offered_to_the_item_of_that_kind_with_its_secrecy(
     by_heading.heading, by_kind.kind = "Rapport från LSG", ItemKind.GROUP_REPORT
 
     def list_offers():
-        items = agenda.agenda(db_session, board_meeting.id, [])
+        items = agenda.load_agenda(db_session, board_meeting.id, [])
         offers = agenda_services.list_offers(db_session, board_meeting, items)
         return [(offer.item_id, offer.file_version_id, offer.secrecy) for offer in offers]
 

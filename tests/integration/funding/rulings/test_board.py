@@ -51,11 +51,13 @@ def test_one_click_puts_the_case_with_clauses_and_papers_on_the_agenda(
     db_session, world, application
 ):
     meeting = board.placed(db_session, world, application)
-    item = agenda_queries.item_about(db_session, meeting_id=meeting.id, case_id=application.case_id)
+    item = agenda_queries.find_item_about_case(
+        db_session, meeting_id=meeting.id, case_id=application.case_id
+    )
     assert application.state is ApplicationState.ON_AGENDA
     assert [clause.text for clause in item.clauses] == [GRANTED]
     assert item.heading == "Ansökan om medfinansiering, Vägen vidare"
-    papers = agenda.annexes(db_session, meeting.id)
+    papers = agenda.list_annexes(db_session, meeting.id)
     assert [paper.title for paper in papers if paper.item_id == item.id] == [
         "Ansökan, Vägen vidare"
     ]
@@ -68,7 +70,7 @@ def test_putting_it_there_again_writes_the_same_item_anew(db_session, world, app
     meeting = board.placed(db_session, world, application)
     board.propose(db_session, world, application, DecisionKind.GRANT_IN_PART, amounts=board.HALF)
     board.placed(db_session, world, application, meeting)
-    rows = [i for i in agenda.agenda(db_session, meeting.id) if i.case_id]
+    rows = [i for i in agenda.load_agenda(db_session, meeting.id) if i.case_id]
     assert len(rows) == 1
     assert rows[0].clauses[0].endswith("och i övrigt avslå den")
     assert len(rows[0].annexes) == 1
@@ -176,7 +178,7 @@ def test_rule_dec_frozen_minutes_without_every_signature_decide_nothing(
     session.close_meeting(
         db_session, actor=cycle.office(world), meeting=meeting, closed_at=cycle.time(14)
     )
-    version = freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world)[:-1]:
         cycle.sign(db_session, meeting, version, user)
     assert application.state is ApplicationState.ON_AGENDA

@@ -244,7 +244,7 @@ def test_a_newer_version_of_a_paper_takes_the_place_of_the_older(db_session, wor
             meeting_id=meeting.id,
             papers=[MatterPaper("Underlag", file.id)],
         )
-    (annex,) = agenda.annexes(db_session, meeting.id)
+    (annex,) = agenda.list_annexes(db_session, meeting.id)
     assert annex.file_version_id == file.id
 
 

@@ -203,7 +203,9 @@ def test_item_and_minutes_show_the_application_and_who_may_be_recused(
     office, db_session, world, application
 ):
     meeting = board.placed(db_session, world, application)
-    row = agenda_queries.item_about(db_session, meeting_id=meeting.id, case_id=application.case_id)
+    row = agenda_queries.find_item_about_case(
+        db_session, meeting_id=meeting.id, case_id=application.case_id
+    )
     page = office.get(f"/sammantraden/{meeting.held_on}/dagordning?oppen={row.id}").text
     assert "Ansökan om medfinansiering" in page
     assert "Vägen vidare, Medlefors folkhögskola" in page
@@ -225,7 +227,9 @@ def test_the_lock_page_names_a_paragraph_until_its_decision_is_stated(
     office, db_session, world, application
 ):
     meeting = board.placed(db_session, world, application)
-    item = agenda_queries.item_about(db_session, meeting_id=meeting.id, case_id=application.case_id)
+    item = agenda_queries.find_item_about_case(
+        db_session, meeting_id=meeting.id, case_id=application.case_id
+    )
     item.ruling = None  # as releases 1 and 2 placed it
     item.clauses[0].text = "bevilja ansökan"
     board.opened(db_session, world, meeting)

@@ -19,7 +19,7 @@ ITEM = {"heading": "Budget 2018", "kind": "decision", "background": "Text", "cla
 
 def item_id(db_session, meeting, label):
     """Return the id of the item with this number."""
-    return next(i.id for i in agenda.agenda(db_session, meeting.id) if i.label == label)
+    return next(i.id for i in agenda.load_agenda(db_session, meeting.id) if i.label == label)
 
 
 def open_item(client, path):

@@ -25,7 +25,9 @@ class TestAgenda:
         )
 
         assert answer.status_code == 303
-        (item,) = [i for i in agenda.agenda(db_session, meeting.id) if i.heading == "Budget 2018"]
+        (item,) = [
+            i for i in agenda.load_agenda(db_session, meeting.id) if i.heading == "Budget 2018"
+        ]
         assert item.clauses == ("anslå", "godkänna")
         assert "5 Budget 2018" in office.get(f"{DAY}/dagordning").words
 
@@ -51,14 +53,14 @@ class TestAgenda:
         page = office.post(path, data=item_form(office, path) | {"do": "add"})
 
         assert page.value("clauses-1") == ""
-        assert len(agenda.agenda(db_session, seed.id)[5].clauses) == 1
+        assert len(agenda.load_agenda(db_session, seed.id)[5].clauses) == 1
 
     def test_twenty_six_att_satser_are_all_kept(self, office, db_session, meeting):
         rows = {f"clauses-{n}": f"punkt {n}" for n in range(26)}
 
         office.post(f"{DAY}/dagordning/nytt", data=ITEM | rows)
 
-        assert agenda.agenda(db_session, meeting.id)[4].clauses == tuple(rows.values())
+        assert agenda.load_agenda(db_session, meeting.id)[4].clauses == tuple(rows.values())
 
     def test_an_act_on_a_row_that_is_not_there_saves_nothing_strange(
         self, office, db_session, meeting
@@ -66,7 +68,7 @@ class TestAgenda:
         answer = office.post(f"{DAY}/dagordning/nytt", data=ITEM | {"do": "remove:99"})
 
         assert answer.status_code == 303
-        assert agenda.agenda(db_session, meeting.id)[4].clauses == ("anslå",)
+        assert agenda.load_agenda(db_session, meeting.id)[4].clauses == ("anslå",)
 
     def test_the_addresses_of_the_former_pages_lead_to_the_agenda(self, office, db_session, seed):
         path, sixth = f"{DAY}/dagordning", item_id(db_session, seed, "6")
@@ -87,7 +89,7 @@ class TestAgenda:
     def test_an_item_can_point_at_open_matters_but_not_at_a_meetings_own_case(
         self, office, db_session, director, seed
     ):
-        sixth = agenda.agenda(db_session, seed.id)[5]
+        sixth = agenda.load_agenda(db_session, seed.id)[5]
         register.close_case(db_session, actor=director, case_id=sixth.case_id)
         path = f"{DAY}/dagordning"
 
@@ -115,7 +117,7 @@ class TestAgenda:
 
         assert (first.status_code, second.status_code) == (200, 200)
         assert first.json["saved_at"] == "12.00"
-        assert agenda.agenda(db_session, seed.id)[5].background == "Två"
+        assert agenda.load_agenda(db_session, seed.id)[5].background == "Två"
 
     def test_autosave_of_a_stale_page_is_a_conflict(self, office, db_session, seed):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
@@ -139,14 +141,14 @@ class TestAgenda:
             ("heading", "Rubrik"),
             ("planned_minutes", "Beräknad tid i minuter"),
         ]
-        item = agenda.agenda(db_session, seed.id)[5]
+        item = agenda.load_agenda(db_session, seed.id)[5]
         assert (item.background, item.presenter) == ("Ett", "Ada")
         assert item.heading
 
     def test_a_new_item_is_made_once_by_autosave(self, office, db_session, seed):
         path, json = f"{DAY}/dagordning/nytt", {"Accept": "application/json"}
         form = {"version": "1", "once": "a1b2", "kind": "decision", "background": "Varför"}
-        before = len(agenda.agenda(db_session, seed.id))
+        before = len(agenda.load_agenda(db_session, seed.id))
 
         nameless = office.post(path, data=form, headers=json)
         form |= {"heading": "Ny lokal"}
@@ -157,7 +159,7 @@ class TestAgenda:
         assert nameless.status_code == 422
         assert nameless.json["wrong"][0]["text"] == "Fyll i ärendets rubrik."
         assert first.json["address"] == again.json["address"]
-        items = agenda.agenda(db_session, seed.id)
+        items = agenda.load_agenda(db_session, seed.id)
         assert len(items) == before + 1
         assert [row.background for row in items if row.heading == "Ny lokal"] == ["Därför"]
 
@@ -178,7 +180,7 @@ class TestAgenda:
         # The conflicting field and its explanation.
         assert page.words.count("På din sida") == 2
         office.post(path, data=page.form(path))
-        item = agenda.agenda(db_session, seed.id)[5]
+        item = agenda.load_agenda(db_session, seed.id)[5]
         assert item.background == "Min text"
         assert item.clauses[0] == "avslå"  # Only the colleague changed it.
         assert item.case_number == "2017/0003"
@@ -201,7 +203,7 @@ class TestAgenda:
 
     def test_items_are_moved_by_buttons_and_by_dragging(self, office, db_session, meeting):
         path = f"{DAY}/dagordning"
-        order = [item.id for item in agenda.items(db_session, meeting.id)]
+        order = [item.id for item in agenda.list_item_entities(db_session, meeting.id)]
 
         moved = office.post(path, data={"do": f"down:{order[0]}"})
         assert moved.status_code == 303
@@ -210,24 +212,32 @@ class TestAgenda:
 
         assert answer.json["rows"][str(order[-1])] == {"number": "1", "note": ""}
         assert answer.json["rows"][str(order[1])] == {"number": "5", "note": "1 att-sats"}
-        assert [item.id for item in agenda.items(db_session, meeting.id)] == order[::-1]
+        assert [item.id for item in agenda.list_item_entities(db_session, meeting.id)] == order[
+            ::-1
+        ]
 
     def test_a_move_on_an_older_page_moves_only_that_item(self, office, db_session, meeting):
         path = f"{DAY}/dagordning"
-        a, b, *rest, y, z = (item.id for item in agenda.items(db_session, meeting.id))
+        a, b, *rest, y, z = (item.id for item in agenda.list_item_entities(db_session, meeting.id))
         office.post(path, data={"do": f"down:{a}"})
         older = {"order": ",".join(map(str, [a, b, *rest, z, y])), "moved": y}
         answer = office.post(path, data=older, headers={"Accept": "application/json"})
 
         assert answer.status_code == 409
-        assert [item.id for item in agenda.items(db_session, meeting.id)] == [b, a, *rest, z, y]
+        assert [item.id for item in agenda.list_item_entities(db_session, meeting.id)] == [
+            b,
+            a,
+            *rest,
+            z,
+            y,
+        ]
 
     @pytest.mark.parametrize("do", ["", "up", "up:x", "sideways:1"])
     def test_a_strange_move_changes_nothing(self, office, db_session, meeting, do):
-        before = [item.id for item in agenda.items(db_session, meeting.id)]
+        before = [item.id for item in agenda.list_item_entities(db_session, meeting.id)]
 
         assert office.post(f"{DAY}/dagordning", data={"do": do}).status_code == 303
-        assert [item.id for item in agenda.items(db_session, meeting.id)] == before
+        assert [item.id for item in agenda.list_item_entities(db_session, meeting.id)] == before
 
     def test_an_item_is_removed_after_a_question(self, office, db_session, seed):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '5')}/ta-bort"
@@ -235,7 +245,7 @@ class TestAgenda:
 
         office.post(path)
 
-        headings = [item.heading for item in agenda.agenda(db_session, seed.id)]
+        headings = [item.heading for item in agenda.load_agenda(db_session, seed.id)]
         assert "Årsredovisning och bokslut 2016" not in headings
         assert len(headings) == 12
 
@@ -245,7 +255,7 @@ class TestAgenda:
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '6')}"
         form = item_form(office, path)
         make.send_summons(db_session, world, seed)
-        services.step(
+        services.transition_meeting(
             db_session, actor=None, meeting=seed, event=MeetingEvent.OPEN, sentence="öppnade"
         )
 
@@ -323,7 +333,7 @@ class TestAnnexes:
 
         assert page.status_code == 422
         assert sentence in page.words
-        assert len(agenda.annexes(db_session, seed.id)) == 8, "nothing is half saved"
+        assert len(agenda.list_annexes(db_session, seed.id)) == 8, "nothing is half saved"
 
     def test_no_file_at_all_is_a_sentence(self, office, db_session, seed):
         path = f"{DAY}/dagordning/{item_id(db_session, seed, '9')}/bilagor"

@@ -42,7 +42,7 @@ def edit(db_session, director, meeting):
 
 
 def headings(db_session, meeting):
-    return [f"{i.label} {i.heading}" for i in agenda.agenda(db_session, meeting.id)]
+    return [f"{i.label} {i.heading}" for i in agenda.load_agenda(db_session, meeting.id)]
 
 
 def test_a_matter_under_other_questions_is_lettered(db_session, meeting, add):
@@ -63,7 +63,7 @@ def test_new_items_go_before_the_fixed_ones_at_the_end_and_the_first_begins_the_
     assert meeting.state is MeetingState.DRAFTING
 
     add("Ansökan")
-    assert list(sending.story(db_session, meeting).taken) == [MeetingEvent.BEGIN_AGENDA]
+    assert list(sending.load_history(db_session, meeting).taken) == [MeetingEvent.BEGIN_AGENDA]
     assert headings(db_session, meeting)[3:] == [
         "4 Val av justerare",
         "5 Budget 2018",
@@ -141,7 +141,7 @@ def test_two_who_save_the_same_item_are_shown_both_texts(db_session, director, a
 
 
 def test_a_conflict_with_somebody_unknown_still_shows_the_texts(db_session, meeting, edit):
-    item = agenda.items(db_session, meeting.id)[0]
+    item = agenda.list_item_entities(db_session, meeting.id)[0]
 
     with pytest.raises(EditConflict) as conflict:
         edit(item, version=item.version_id + 5, background="Min")
@@ -151,11 +151,11 @@ def test_a_conflict_with_somebody_unknown_still_shows_the_texts(db_session, meet
 
 def test_what_is_saved_while_writing_stays_out_of_the_events(db_session, meeting, add, edit):
     item = add("Budget")
-    events = len(sending.story(db_session, meeting).events)
+    events = len(sending.load_history(db_session, meeting).events)
 
     edit(item, background="Halvvägs", autosaved=True)
 
-    assert len(sending.story(db_session, meeting).events) == events
+    assert len(sending.load_history(db_session, meeting).events) == events
     assert next(iter(audit_log.list_entries(db_session, item))).action == agenda.AUTOSAVED
 
 
@@ -165,7 +165,7 @@ def test_an_item_of_another_meeting_is_not_there(db_session, world, meeting, edi
     other = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
 
     with pytest.raises(NotFound):
-        edit(agenda.items(db_session, other.id)[0], background="X")
+        edit(agenda.list_item_entities(db_session, other.id)[0], background="X")
 
 
 def test_moving_changes_the_order_but_no_version(db_session, director, meeting, add):
@@ -181,12 +181,12 @@ def test_moving_changes_the_order_but_no_version(db_session, director, meeting, 
 
 def test_moving_the_first_item_up_changes_nothing(db_session, director, meeting, add):
     add("Budget")
-    first = agenda.items(db_session, meeting.id)[0]
-    before = sending.story(db_session, meeting)
+    first = agenda.list_item_entities(db_session, meeting.id)[0]
+    before = sending.load_history(db_session, meeting)
 
     move_item(db_session, actor=director, meeting=meeting, item_id=first.id, step=-1)
 
-    assert sending.story(db_session, meeting) == before
+    assert sending.load_history(db_session, meeting) == before
 
 
 def test_an_unknown_item_cannot_be_moved(db_session, director, meeting):
@@ -197,7 +197,7 @@ def test_an_unknown_item_cannot_be_moved(db_session, director, meeting):
 
 
 def test_an_order_that_leaves_out_an_item_is_refused(db_session, director, meeting):
-    order = [item.id for item in agenda.items(db_session, meeting.id)]
+    order = [item.id for item in agenda.list_item_entities(db_session, meeting.id)]
 
     with pytest.raises(DomainError) as refusal:
         order_items(db_session, actor=director, meeting=meeting, order=order[1:])
@@ -206,11 +206,11 @@ def test_an_order_that_leaves_out_an_item_is_refused(db_session, director, meeti
 
 
 def test_a_dragged_order_is_kept(db_session, director, meeting):
-    order = [item.id for item in agenda.items(db_session, meeting.id)]
+    order = [item.id for item in agenda.list_item_entities(db_session, meeting.id)]
 
     order_items(db_session, actor=director, meeting=meeting, order=order[::-1])
 
-    assert [item.id for item in agenda.items(db_session, meeting.id)] == order[::-1]
+    assert [item.id for item in agenda.list_item_entities(db_session, meeting.id)] == order[::-1]
 
 
 def test_a_removed_item_leaves_its_words_in_the_log(db_session, director, meeting, add):
@@ -237,7 +237,7 @@ def test_a_removed_item_leaves_its_words_in_the_log(db_session, director, meetin
             "annexes": ["budget"],
         }.items()
     )
-    assert agenda.annexes(db_session, meeting.id) == ()
+    assert agenda.list_annexes(db_session, meeting.id) == ()
     assert "Budget" not in " ".join(headings(db_session, meeting))
 
 
@@ -245,7 +245,7 @@ def test_when_the_meeting_has_begun_only_late_items_are_added(
     db_session, world, director, meeting, add
 ):
     make.send_summons(db_session, world, meeting)
-    services.step(
+    services.transition_meeting(
         db_session, actor=None, meeting=meeting, event=MeetingEvent.OPEN, sentence="öppnade"
     )
 

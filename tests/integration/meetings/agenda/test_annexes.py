@@ -38,7 +38,7 @@ def attach(db_session, director, meeting):
 
 
 def numbered(db_session, meeting):
-    return [f"{a.number} {a.title}" for a in item_queries.annexes(db_session, meeting.id)]
+    return [f"{a.number} {a.title}" for a in item_queries.list_annexes(db_session, meeting.id)]
 
 
 def test_annexes_are_numbered_in_the_order_of_the_agenda(db_session, meeting, items, attach):
@@ -101,7 +101,9 @@ def test_an_annex_can_get_another_title(db_session, director, meeting, items, at
         annexes.edit_annex(db_session, actor=director, meeting=meeting, number=1, title=title)
 
     assert numbered(db_session, meeting) == ["1 Budget 2018"]
-    renamed = [e for e in sending.story(db_session, meeting).events if "döpte om" in e.sentence]
+    renamed = [
+        e for e in sending.load_history(db_session, meeting).events if "döpte om" in e.sentence
+    ]
     assert len(renamed) == 1
 
 
@@ -121,7 +123,7 @@ def test_a_file_that_is_not_what_it_says_is_refused(
         attach(items[0], filename, content)
 
     assert refusal.value.field == "file"
-    assert item_queries.annexes(db_session, meeting.id) == ()
+    assert item_queries.list_annexes(db_session, meeting.id) == ()
 
 
 def test_an_annex_of_an_unknown_item_or_number_is_not_there(db_session, director, meeting, attach):
@@ -134,7 +136,7 @@ def test_an_annex_of_an_unknown_item_or_number_is_not_there(db_session, director
         with pytest.raises(NotFound):
             act(db_session, actor=director, meeting=meeting, number=7)
     with pytest.raises(NotFound):
-        item_queries.annex(db_session, meeting_id=meeting.id, number=7)
+        item_queries.get_annex(db_session, meeting_id=meeting.id, number=7)
 
 
 def test_when_the_meeting_has_begun_annexes_stand(
@@ -142,7 +144,7 @@ def test_when_the_meeting_has_begun_annexes_stand(
 ):
     attach(items[0])
     make.send_summons(db_session, world, meeting)
-    services.step(
+    services.transition_meeting(
         db_session, actor=None, meeting=meeting, event=MeetingEvent.OPEN, sentence="öppnade"
     )
 

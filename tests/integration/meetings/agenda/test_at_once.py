@@ -49,7 +49,7 @@ def test_three_clicks_at_once_send_one_summons(app, db_session, world, director,
         summoning.send_summons(
             session,
             actor=director,
-            meeting=queries.meeting(session, number),
+            meeting=queries.get_meeting(session, number),
             after_version=0,
             late_accepted=True,
         )
@@ -71,7 +71,7 @@ def test_annexes_that_arrive_at_once_get_a_number_each(app, db_session, world, d
         annexes.add_annex(
             session,
             actor=director,
-            meeting=queries.meeting(session, number),
+            meeting=queries.get_meeting(session, number),
             item_id=item,
             filename="underlag.pdf",
             content=make.PDF,
@@ -80,7 +80,7 @@ def test_annexes_that_arrive_at_once_get_a_number_each(app, db_session, world, d
     errors = at_once(app, attach)
 
     assert errors == []
-    assert [a.number for a in item_queries.annexes(db_session, number)] == [1, 2, 3]
+    assert [a.number for a in item_queries.list_annexes(db_session, number)] == [1, 2, 3]
 
 
 def test_two_meetings_planned_at_once_on_the_same_day_become_one(app, db_session, world):
@@ -93,4 +93,4 @@ def test_two_meetings_planned_at_once_on_the_same_day_become_one(app, db_session
     errors = at_once(app, plan, times=2)
 
     assert [error.code for error in errors] == ["meeting.same_day"]
-    assert queries.meeting_that_day(db_session, body_id=body_id, day=date(2017, 2, 24))
+    assert queries.find_meeting_id_on_day(db_session, body_id=body_id, day=date(2017, 2, 24))

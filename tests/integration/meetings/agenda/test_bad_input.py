@@ -67,14 +67,14 @@ def test_a_meeting_cannot_be_moved_to_before_its_own_start(office, meeting):
     ],
 )
 def test_a_wrong_item_is_told_and_kept(office, db_session, meeting, wrong, sentence):
-    before = len(agenda.agenda(db_session, meeting.id))
+    before = len(agenda.load_agenda(db_session, meeting.id))
 
     page = office.post(f"{DAY}/dagordning/nytt", data=ITEM | {"presenter": "Maj"} | wrong)
 
     assert page.status_code == 422
     assert sentence in page.words
     assert page.value("presenter") == "Maj"
-    assert len(agenda.agenda(db_session, meeting.id)) == before
+    assert len(agenda.load_agenda(db_session, meeting.id)) == before
 
 
 def test_markup_in_texts_is_shown_as_text(office, meeting):
@@ -95,7 +95,7 @@ def test_very_long_texts_are_kept_whole(office, db_session, meeting):
 
     office.post(f"{DAY}/dagordning/nytt", data=ITEM | {"background": long})
 
-    assert agenda.agenda(db_session, meeting.id)[4].background == long.strip()
+    assert agenda.load_agenda(db_session, meeting.id)[4].background == long.strip()
 
 
 def test_cancelling_without_a_reason_is_told(office, meeting):
@@ -120,7 +120,7 @@ def test_unknown_people_and_columns_call_nobody(office, db_session, world, meeti
 
     office.post(f"{DAY}/kallade", data=nobody | data)
 
-    assert sending.convened(db_session, meeting).others == ()
+    assert sending.load_convened(db_session, meeting).others == ()
 
 
 def test_a_lapsed_login_keeps_what_was_written(client, meeting):

@@ -22,9 +22,9 @@ from app.documents.screening.services.scanning import scan_next_file
 from app.kernel.core import clock as time
 from app.kernel.mail import outbox as mail_outbox
 from app.meetings.agenda.domain import ItemDetails, ReplyAnswer
-from app.meetings.agenda.domain.by_link import LARGEST_PACKET
+from app.meetings.agenda.domain.by_link import MAX_PACKET_BYTES
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.replies import reply_of
+from app.meetings.agenda.queries.replies import get_reply
 from app.meetings.agenda.services import agenda, annexes, by_link, planning, summoning
 from app.meetings.packets import services as packets
 from app.meetings.packets.models import Packet
@@ -143,7 +143,7 @@ def test_the_reminder_has_the_link_which_leads_to_the_answer_and_tells_of_a_move
     make.send_summons(db_session, world, meeting)
     link = link_of(outbox, world.chair)
     world.chair.person.email = "rattad@klubba.example"
-    summoning.set_reminder(db_session, actor=director, meeting=meeting, wanted=True)
+    summoning.set_reminder(db_session, actor=director, meeting=meeting, enabled=True)
     clock.stop("2017-02-21T12:00")
     meeting.held_on, before = date(2017, 2, 23), len(outbox())
     summoning.remind_unopened(db_session)
@@ -192,7 +192,7 @@ def test_whoever_is_called_before_the_seat_begins_answers_and_reads_when_logged_
         "/sammantraden/2017-02-24"
     }
     elected.post("/sammantraden/2017-02-24/svar", data={"answer": "attends"})
-    reply = reply_of(db_session, meeting_id=meeting.id, person_id=seat.person_id)
+    reply = get_reply(db_session, meeting_id=meeting.id, person_id=seat.person_id)
     assert reply.answer is ReplyAnswer.ATTENDS
 
 
@@ -244,7 +244,7 @@ def test_the_letters_wait_for_the_packet_and_go_with_it(db_session, add, office,
     assert send(office).status_code == 303
     assert not mail_outbox.has_due_messages(db_session)
     db_session.commit()
-    assert making.make_next()
+    assert making.build_next_packet()
     db_session.expire_all()
     assert mail_outbox.has_due_messages(db_session)
     assert {tuple(file["filename"][-4:] for file in one.attachments) for one in outbox()} == {
@@ -257,8 +257,8 @@ def test_a_packet_that_was_begun_before_the_summons_is_made_anew_for_the_letters
     db_session, world, director, meeting, add, outbox
 ):
     add("budgeten")
-    begun = packets.ask(db_session, actor=director, meeting=meeting)
-    draft = packets.contents_of(db_session, meeting)
+    begun = packets.request_packet(db_session, actor=director, meeting=meeting)
+    draft = packets.build_contents(db_session, meeting)
     db_session.commit()
 
     def summons_goes_meanwhile(turn):
@@ -279,7 +279,7 @@ def test_a_packet_that_was_begun_before_the_summons_is_made_anew_for_the_letters
     [({"annex": PROVISION}, "sekretessmarkerat"), ({"large": True}, "gränsen är 10 MB")],
 )
 def test_no_packet_goes_with_what_is_secret_or_too_large(add, office, outbox, paper, why):
-    padding = b"\n" * LARGEST_PACKET * paper.get("large", False) + b"%%EOF"
+    padding = b"\n" * MAX_PACKET_BYTES * paper.get("large", False) + b"%%EOF"
     add("Anbudet", annex=paper.get("annex", ""), content=drawn("Anbudet") + padding)
     page = office.get(SUMMONS)
     assert why in page.words
@@ -300,11 +300,13 @@ def test_the_letters_go_without_a_packet_that_cannot_be_had(
         clock.move(minutes=15)
     else:
         annex.secrecy = PROVISION * (since == "marked")
-        content = b"%PDF" + b" " * LARGEST_PACKET * (since == "grown")
+        content = b"%PDF" + b" " * MAX_PACKET_BYTES * (since == "grown")
         names = {"kind": "handlingspaket", "title": "Paket", "filename": "paket.pdf"}
         file = files.store(
             db_session, actor=None, media_type="application/pdf", content=content, **names
         )
         by_link.attach(db_session, meeting, file)
-        assert "utan handlingspaketet" in sending.story(db_session, meeting).events[0].sentence
+        assert (
+            "utan handlingspaketet" in sending.load_history(db_session, meeting).events[0].sentence
+        )
     assert {(one.next_try_at <= time.now(), len(one.attachments)) for one in first} == {(True, 1)}

@@ -26,7 +26,7 @@ def test_the_items_come_in_their_order_once_and_without_what_belonged_to_the_day
     ]
     assert office.post(PAGE, data={"items": ticked}).status_code == 303
 
-    before, now = (item_queries.agenda(db_session, one.id) for one in (seed, coming))
+    before, now = (item_queries.load_agenda(db_session, one.id) for one in (seed, coming))
     assert [(one.label, one.heading) for one in now] == [(one.label, one.heading) for one in before]
     copied = [one for one in now if one.standing == "none"]
     assert not any(one.case_number or one.annexes or one.clauses for one in copied)
@@ -39,12 +39,14 @@ def test_texts_come_along_when_asked_for(db_session, world, seed, office):
     coming = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
     wanted = next(
         one
-        for one in item_queries.agenda(db_session, seed.id)
+        for one in item_queries.load_agenda(db_session, seed.id)
         if one.clauses and one.standing == "none"
     )
     office.post(PAGE, data={"items": [wanted.id], "with_texts": "y"})
     copied = [
-        one for one in item_queries.agenda(db_session, coming.id) if one.heading == wanted.heading
+        one
+        for one in item_queries.load_agenda(db_session, coming.id)
+        if one.heading == wanted.heading
     ]
     assert [(one.clauses, one.background) for one in copied] == [
         (wanted.clauses, wanted.background)

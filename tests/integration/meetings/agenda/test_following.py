@@ -29,7 +29,7 @@ def autumn(db_session, world, meeting):
 
 
 def said(db_session, meeting):
-    rows = agenda.agenda(db_session, meeting.id)
+    rows = agenda.load_agenda(db_session, meeting.id)
     return next(row for row in rows if row.standing is StandingPart.PREVIOUS_MINUTES).clauses[0]
 
 
@@ -49,7 +49,7 @@ def move(db_session, director, meeting, day):
 def test_after_a_cancelled_moved_or_added_meeting_the_previous_one_is_named(
     db_session, world, director, autumn
 ):
-    june = queries.meeting_on(db_session, JUNE)
+    june = queries.get_meeting_on(db_session, JUNE)
     assert said(db_session, autumn) == "lägga protokollet från den 2 juni 2017 till handlingarna"
 
     move(db_session, director, june, date(2017, 6, 9))
@@ -62,14 +62,14 @@ def test_after_a_cancelled_moved_or_added_meeting_the_previous_one_is_named(
         summoning.cancel_meeting(
             db_session,
             actor=director,
-            meeting=queries.meeting_on(db_session, day),
+            meeting=queries.get_meeting_on(db_session, day),
             reason="Inga ärenden",
         )
     assert "från den 24 februari 2017" in said(db_session, autumn)
 
 
 def test_what_somebody_has_written_otherwise_stays(db_session, world, director, autumn):
-    rows = agenda.agenda(db_session, autumn.id)
+    rows = agenda.load_agenda(db_session, autumn.id)
     item = next(row for row in rows if row.standing is StandingPart.PREVIOUS_MINUTES)
     chosen = "lägga protokollet från den 24 februari 2017 till handlingarna"
     edit_item(
@@ -103,7 +103,7 @@ def test_the_minutes_that_are_being_written_follow_too(db_session, world):
     before = make.create_meeting(db_session, world, held_on=date(2016, 10, 7))
 
     def decided():
-        rows = minutes.paragraphs_of(db_session, held.id)
+        rows = minutes.list_paragraphs(db_session, held.id)
         one = next(row for row in rows if row.standing is StandingPart.PREVIOUS_MINUTES)
         return one.clauses[0].text
 
@@ -121,7 +121,7 @@ def test_what_was_a_committees_first_meeting_lays_the_minutes_of_a_newer_first_o
         return make.create_meeting(db_session, world, held_on=day, body_id=committee.id)
 
     def headings(meeting):
-        return [row.heading for row in agenda.agenda(db_session, meeting.id)]
+        return [row.heading for row in agenda.load_agenda(db_session, meeting.id)]
 
     september = planned(SEPTEMBER)
     assert "Föregående protokoll" not in headings(september)
@@ -142,5 +142,5 @@ def test_a_committee_gets_no_second_item_on_the_previous_minutes(db_session, wor
 
     make.create_meeting(db_session, world, body_id=body.id, held_on=JUNE)
 
-    rows = agenda.agenda(db_session, later.id)
+    rows = agenda.load_agenda(db_session, later.id)
     assert [row.heading for row in rows if row.standing is own] == ["Protokoll"]

@@ -22,7 +22,7 @@ def guest(db_session):
 @pytest.fixture
 def invite(db_session, director, seed):
     """Return a function that sets the guests invited besides the original invitees."""
-    before = [(row.person_id, row.part) for row in sending.invitees(db_session, seed)]
+    before = [(row.person_id, row.part) for row in sending.list_invitees(db_session, seed)]
 
     def do(*people):
         invited = [*before, *((one.id, InviteePart.OTHER) for one in people)]
@@ -36,7 +36,7 @@ def test_one_more_guest_gets_the_summons_and_nobody_else_a_letter(
 ):
     first = make.send_summons(db_session, world, seed)
     reader = world.board_users[2].person_id
-    summoning.note_opened(db_session, summons_id=first.id, person_id=reader)
+    summoning.record_opening(db_session, summons_id=first.id, person_id=reader)
     before = len(outbox())
     invite(guest)
     page = office.get(f"{DAY}/kallelse")
@@ -46,9 +46,9 @@ def test_one_more_guest_gets_the_summons_and_nobody_else_a_letter(
 
     (letter,) = outbox()[before:]
     assert letter.recipient == "siv@revision.example"
-    newest = sending.last_summons(db_session, seed.id)
+    newest = sending.find_last_summons(db_session, seed.id)
     assert len(newest.recipients) == 13, "all of them have the summons"
-    assert sending.opened_at(db_session, summons_id=newest.id, person_id=reader)
+    assert sending.find_opened_at(db_session, summons_id=newest.id, person_id=reader)
 
 
 def test_whoever_is_called_no_more_to_a_moved_meeting_is_not_told_that_it_is_held(

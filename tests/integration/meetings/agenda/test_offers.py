@@ -13,7 +13,7 @@ from app.meetings.agenda import services
 from app.meetings.agenda.domain import StandingPart
 from app.meetings.agenda.queries import agenda
 from app.meetings.agenda.services import by_link, offers
-from app.meetings.signing.queries import attested_document
+from app.meetings.signing.queries import find_attested_document
 from tests.factories import cycle
 from tests.factories import meetings as make
 
@@ -21,7 +21,7 @@ AGENDA = "/sammantraden/2017-02-24/dagordning"
 
 
 def offers_of(session, meeting):
-    items = agenda.agenda(session, meeting.id, agenda.annexes(session, meeting.id))
+    items = agenda.load_agenda(session, meeting.id, agenda.list_annexes(session, meeting.id))
     return services.list_offers(session, meeting, items)
 
 
@@ -40,10 +40,10 @@ def test_the_attested_minutes_are_attached_once_with_their_secrecy(
     for key in (other_file, "", form["offer"], form["offer"]):
         assert office.post(f"{AGENDA}/bifoga", data=form | {"offer": key}).status_code == 303
 
-    (annex,) = agenda.annexes(db_session, meeting.id)
-    assert annex.file_version_id == attested_document(db_session, version.id).id
+    (annex,) = agenda.list_annexes(db_session, meeting.id)
+    assert annex.file_version_id == find_attested_document(db_session, version.id).id
     assert (annex.title, annex.secrecy) == ("Protokoll 2016-11-18", secrecy)
-    item = agenda.item(db_session, meeting_id=meeting.id, item_id=annex.item_id)
+    item = agenda.get_item(db_session, meeting_id=meeting.id, item_id=annex.item_id)
     assert item.standing is StandingPart.PREVIOUS_MINUTES
     assert offers_of(db_session, meeting) == []
     before = make.create_meeting(db_session, world, held_on=date(2016, 10, 3))
@@ -65,7 +65,7 @@ def test_a_later_mark_keeps_the_attached_minutes_from_the_link(
     offers.accept_offer(db_session, actor=director, meeting=meeting, key=offer.key)
     by_link.turn_on_links(db_session, actor=director)
     sent = make.send_summons(db_session, world, meeting)
-    link = by_link.links(db_session, meeting)[world.chair.person_id]
+    link = by_link.map_personal_links(db_session, meeting)[world.chair.person_id]
     db_session.commit()
     assert client.get(f"{link}/bilaga/1").status_code == 200
 
@@ -86,4 +86,6 @@ def test_a_later_mark_keeps_the_attached_minutes_from_the_link(
     db_session.commit()
 
     assert client.get(f"{link}/bilaga/1").status_code == 404
-    assert by_link.obstacle(db_session, meeting, sent.data).code == "summons.packet_secret"
+    assert (
+        by_link.find_packet_obstacle(db_session, meeting, sent.data).code == "summons.packet_secret"
+    )

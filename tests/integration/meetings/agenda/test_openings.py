@@ -15,7 +15,7 @@ from app.kernel.jobs import worker
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import SummonsOpening
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.agenda import items
+from app.meetings.agenda.queries.agenda import list_item_entities
 from app.meetings.agenda.services import agenda, summoning
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
@@ -28,7 +28,7 @@ def member(as_user, world):
 
 
 def row_of(db_session, sent, user):
-    rows = sending.deliveries(db_session, sent.id)
+    rows = sending.list_deliveries(db_session, sent.id)
     return next(row for row in rows if row.person_id == user.person_id)
 
 
@@ -58,10 +58,10 @@ class TestOpening:
         person_id = world.board_users[4].person_id
         first = clock.move(hours=1)
         for _ in range(2):
-            summoning.note_opened(db_session, summons_id=sent.id, person_id=person_id)
+            summoning.record_opening(db_session, summons_id=sent.id, person_id=person_id)
             clock.move(hours=1)
 
-        found = sending.opened_at(db_session, summons_id=sent.id, person_id=person_id)
+        found = sending.find_opened_at(db_session, summons_id=sent.id, person_id=person_id)
         assert found == first
 
     def test_a_busy_database_keeps_nobody_from_reading(
@@ -147,7 +147,7 @@ class TestMissing:
         sign_in(client, world.director)
         person = world.board_users[9].person
         person.email = ""
-        item = items(db_session, seed.id)[8]
+        item = list_item_entities(db_session, seed.id)[8]
         item.background = "Avtalet finns i bilagan."
 
         page = client.get(f"{DAY}/kallelse")
@@ -197,12 +197,12 @@ class TestReminder:
     ):
         world.board_users[9].person.email = ""
         sent = make.send_summons(db_session, world, seed)
-        summoning.set_reminder(db_session, actor=director, meeting=seed, wanted=True)
+        summoning.set_reminder(db_session, actor=director, meeting=seed, enabled=True)
         member.get(f"{DAY}/kallelse")
-        informed = {p.email for p in sending.convened(db_session, seed).for_information}
+        informed = {p.email for p in sending.load_convened(db_session, seed).for_information}
         waiting = {
             row.email
-            for row in sending.deliveries(db_session, sent.id)
+            for row in sending.list_deliveries(db_session, sent.id)
             if row.email and row.opened_at is None and row.email not in informed
         }
 
@@ -241,7 +241,7 @@ class TestReminder:
             seed.state = MeetingState.SUMMONED
         elif case != "not sent":
             make.send_summons(db_session, world, seed)
-        summoning.set_reminder(db_session, actor=director, meeting=seed, wanted=case != "off")
+        summoning.set_reminder(db_session, actor=director, meeting=seed, enabled=case != "off")
         if case == "cancelled":
             summoning.cancel_meeting(db_session, actor=director, meeting=seed, reason="Sjukdom")
         before = len(outbox())
@@ -255,9 +255,9 @@ class TestReminder:
         self, db_session, world, director, seed, clock, outbox
     ):
         sent = make.send_summons(db_session, world, seed)
-        summoning.set_reminder(db_session, actor=director, meeting=seed, wanted=True)
+        summoning.set_reminder(db_session, actor=director, meeting=seed, enabled=True)
         last = world.board_users[4].person_id
-        for row in sending.deliveries(db_session, sent.id):
+        for row in sending.list_deliveries(db_session, sent.id):
             if row.person_id != last:
                 db_session.add(
                     SummonsOpening(
@@ -280,7 +280,7 @@ class TestReminder:
         self, db_session, world, director, seed, clock, outbox
     ):
         make.send_summons(db_session, world, seed)
-        summoning.set_reminder(db_session, actor=director, meeting=seed, wanted=True)
+        summoning.set_reminder(db_session, actor=director, meeting=seed, enabled=True)
         person = world.board_users[4].person
         seat = db_session.scalars(select(Seat).where(Seat.person_id == person.id)).one()
         seat.valid_to = date(2017, 2, 20)

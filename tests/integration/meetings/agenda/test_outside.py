@@ -39,10 +39,10 @@ def test_the_recorded_day_decides_and_no_mail_follows(
     db_session, director, meeting, office_at, outbox, sent_on, late
 ):
     office = office_at("2017-02-23T10:00")
-    summoning.set_reminder(db_session, actor=director, meeting=meeting, wanted=True)
+    summoning.set_reminder(db_session, actor=director, meeting=meeting, enabled=True)
     assert [record(office, sent_on).status_code for _ in range(2)] == [303, 303]
 
-    (summons,) = sending.summonses(db_session, meeting.id)
+    (summons,) = sending.list_summonses(db_session, meeting.id)
     day = date.fromisoformat(sent_on)
     assert (summons.outside, summons.late) == (OutsideSending(day, OutsideMethod.POST), late)
     assert db_session.scalars(select(Record.dated).filter_by(case_id=meeting.case_id)).all() == [
@@ -55,7 +55,7 @@ def test_the_recorded_day_decides_and_no_mail_follows(
         assert "på papper" not in words.lower()
     summoning.remind_unopened(db_session)
     summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Snöstorm")
-    assert len(sending.summonses(db_session, meeting.id)) == 1
+    assert len(sending.list_summonses(db_session, meeting.id)) == 1
     assert not outbox()
 
 
@@ -63,7 +63,7 @@ def test_the_recorded_day_decides_and_no_mail_follows(
 def test_a_day_that_has_not_been_is_refused(db_session, meeting, office_at, sent_on):
     office = office_at("2017-02-20T10:00")
     assert record(office, sent_on).status_code == 422
-    assert sending.last_summons(db_session, meeting.id) is None
+    assert sending.find_last_summons(db_session, meeting.id) is None
 
 
 def test_a_revision_from_klubba_goes_to_everybody(
@@ -72,7 +72,7 @@ def test_a_revision_from_klubba_goes_to_everybody(
     record(office, "2017-01-02")
     agenda.add_item(db_session, actor=director, meeting=meeting, heading="Nytt avtal")
     make.send_summons(db_session, world, meeting)
-    everybody = sending.convened(db_session, meeting).everybody
+    everybody = sending.load_convened(db_session, meeting).everybody
     assert {mail.recipient for mail in outbox()} == {person.email for person in everybody}
 
 
@@ -87,13 +87,15 @@ def test_last_weeks_meeting_goes_straight_to_its_minutes(
     response = office.post(f"{MEETING}/hallet", data={**HOURS, "sent_on": sent_on})
     assert response.location == f"{MEETING}/protokoll/skriv"
 
-    meeting = queries.meeting_on(db_session, date(2017, 2, 24))
+    meeting = queries.get_meeting_on(db_session, date(2017, 2, 24))
     assert meeting.state is MeetingState.MINUTES_DRAFTING
     writing.add_paragraph(db_session, actor=director, meeting=meeting, heading="Nytt avtal")
-    facts = minutes.minutes_whole(db_session, meeting.id)
+    facts = minutes.load_minutes(db_session, meeting.id)
     assert (facts.hours.starts_at, facts.hours.ends_at) == (time(9, 5), time(11, 30))
     assert not any(paragraph.added for paragraph in facts.paragraphs)
-    recorded = [(row.outside_on, row.late) for row in sending.summonses(db_session, meeting.id)]
+    recorded = [
+        (row.outside_on, row.late) for row in sending.list_summonses(db_session, meeting.id)
+    ]
     assert recorded == ([(date(2017, 2, 10), False)] if sent_on else [])
     for path in ("", "/kallelse", "/narvaro", "/handelser", "/protokoll", "/las-handlingar"):
         assert office.get(MEETING + path, follow_redirects=True).status_code == 200

@@ -29,7 +29,7 @@ def values(meeting, **changed):
 
 def test_a_new_meeting_opens_a_case_and_gets_the_fixed_items(db_session, meeting):
     case = register_queries.get_case(db_session, meeting.case_id)
-    items = agenda.agenda(db_session, meeting.id)
+    items = agenda.load_agenda(db_session, meeting.id)
 
     assert case.heading == "Styrelsens sammanträde 2017-02-24"
     assert meeting.state is MeetingState.PLANNED
@@ -51,13 +51,13 @@ def test_the_next_meeting_lays_the_minutes_of_the_one_before_to_the_files(
 ):
     later = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
 
-    assert agenda.agenda(db_session, later.id)[2].clauses == (
+    assert agenda.load_agenda(db_session, later.id)[2].clauses == (
         "lägga protokollet från den 24 februari 2017 till handlingarna",
     )
 
 
 def test_the_director_is_called_and_the_administrator_informed(db_session, meeting):
-    convened = sending.convened(db_session, meeting)
+    convened = sending.load_convened(db_session, meeting)
 
     assert [p.text for p in convened.others] == ["Maj Lindell, förbundschef"]
     assert [p.text for p in convened.for_information] == ["Inga Stolt, administratör"]
@@ -77,7 +77,7 @@ def test_an_office_person_with_two_seats_is_called_once(db_session, world):
     create_seat(db_session, world.director.person, Role.ADMINISTRATOR)
     meeting = make.create_meeting(db_session, world)
 
-    called = [p.name for p in sending.convened(db_session, meeting).everybody]
+    called = [p.name for p in sending.load_convened(db_session, meeting).everybody]
 
     assert called.count("Maj Lindell") == 1
 
@@ -88,7 +88,9 @@ def test_somebody_seated_and_invited_is_called_once(db_session, world, director,
         db_session, actor=director, meeting=meeting, invited=[(chair, InviteePart.OTHER)]
     )
 
-    assert [p.person_id for p in sending.convened(db_session, meeting).everybody].count(chair) == 1
+    assert [p.person_id for p in sending.load_convened(db_session, meeting).everybody].count(
+        chair
+    ) == 1
 
 
 @pytest.mark.parametrize(
@@ -118,17 +120,17 @@ def test_a_change_is_kept_in_the_log_with_what_was_before(db_session, director, 
         **values(meeting, place="Norsjö", starts_at=time(10), details="Lunch kl. 12"),
     )
 
-    event = sending.story(db_session, meeting).events[0]
+    event = sending.load_history(db_session, meeting).events[0]
     assert event.sentence == "ändrade starttiden, platsen och detaljerna"
     assert (meeting.place, meeting.starts_at) == ("Norsjö", time(10))
 
 
 def test_saving_without_a_change_writes_nothing(db_session, director, meeting):
-    before = sending.story(db_session, meeting)
+    before = sending.load_history(db_session, meeting)
 
     planning.edit_meeting(db_session, actor=director, meeting=meeting, version=0, **values(meeting))
 
-    assert sending.story(db_session, meeting) == before
+    assert sending.load_history(db_session, meeting) == before
 
 
 def test_the_one_change_of_who_calls_is_told(db_session, director, meeting):
@@ -140,7 +142,7 @@ def test_the_one_change_of_who_calls_is_told(db_session, director, meeting):
         **values(meeting, convener_id=director.person_id),
     )
 
-    assert sending.story(db_session, meeting).events[0].sentence == "ändrade sammankallande"
+    assert sending.load_history(db_session, meeting).events[0].sentence == "ändrade sammankallande"
 
 
 def test_two_who_change_the_place_are_both_told(db_session, director, meeting):
@@ -210,7 +212,7 @@ def test_the_case_follows_the_meeting_to_another_day_unless_it_has_a_name_of_its
 
 def begun(db_session, world, meeting):
     make.send_summons(db_session, world, meeting)
-    services.step(
+    services.transition_meeting(
         db_session, actor=None, meeting=meeting, event=MeetingEvent.OPEN, sentence="öppnade"
     )
 
@@ -238,19 +240,19 @@ def test_invitees_are_exactly_those_that_were_chosen(db_session, world, director
 
     planning.set_invitees(db_session, actor=director, meeting=meeting, invited=chosen)
 
-    convened = sending.convened(db_session, meeting)
+    convened = sending.load_convened(db_session, meeting)
     assert [p.text for p in convened.others] == ["Gun Gäst, revisor"]
     assert [p.name for p in convened.for_information] == ["Maj Lindell"]
 
-    events = len(sending.story(db_session, meeting).events)
+    events = len(sending.load_history(db_session, meeting).events)
     planning.set_invitees(db_session, actor=director, meeting=meeting, invited=chosen)
-    assert len(sending.story(db_session, meeting).events) == events
+    assert len(sending.load_history(db_session, meeting).events) == events
 
 
 def test_minutes_take_the_meeting_a_step_on_and_the_log_tells(db_session, world, meeting):
     begun(db_session, world, meeting)
 
-    story = sending.story(db_session, meeting)
+    story = sending.load_history(db_session, meeting)
     assert meeting.state is MeetingState.IN_SESSION
     assert story.events[0].sentence == "öppnade"
     assert MeetingEvent.OPEN in story.taken

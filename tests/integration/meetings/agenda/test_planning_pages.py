@@ -23,7 +23,7 @@ class TestPlanning:
         page = office.get(DAY)
         assert page.heading == "Styrelsen fredag 24 februari 2017"
         assert "Skriv dagordningen" in page.words
-        assert queries.meeting_on(db_session, date(2017, 2, 24)).details == "Lunch kl. 12"
+        assert queries.get_meeting_on(db_session, date(2017, 2, 24)).details == "Lunch kl. 12"
 
     def test_the_form_suggests_oneself_as_the_one_who_calls(self, office, world):
         page = office.get("/sammantraden/nytt")
@@ -46,7 +46,7 @@ class TestPlanning:
         answer = office.post(f"{DAY}/andra", data=form | {"held_on": "2017-02-27"})
 
         assert answer.location.endswith("/sammantraden/2017-02-27")
-        assert queries.meeting_on(db_session, date(2017, 2, 27)).id == meeting.id
+        assert queries.get_meeting_on(db_session, date(2017, 2, 27)).id == meeting.id
 
     def test_two_who_change_the_place_see_both(self, office, as_user, world, meeting):
         other = as_user(world.administrator)
@@ -122,5 +122,5 @@ class TestPlanning:
         office.post(f"{DAY}/kallade", data=form | {f"person-{auditor}": "for_information"})
         office.post(f"{DAY}/kallade", data=form)  # an older page undoes nothing
 
-        convened = sending.convened(db_session, meeting)
+        convened = sending.load_convened(db_session, meeting)
         assert "Rolf Revelj" in [p.name for p in convened.for_information]

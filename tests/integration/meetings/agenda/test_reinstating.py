@@ -10,7 +10,7 @@ from app.kernel.core.errors import DomainError
 from app.meetings.agenda import queries, services
 from app.meetings.agenda.domain import ItemKind, MeetingState, ReplyAnswer, WaitingReason
 from app.meetings.agenda.queries import agenda
-from app.meetings.agenda.queries.replies import reply_rows
+from app.meetings.agenda.queries.replies import list_reply_entities
 from app.meetings.agenda.services import planning, summoning, waiting
 from app.meetings.agenda.services.replying import give_answer
 from tests.factories import meetings as make
@@ -48,7 +48,7 @@ def test_the_revised_summons_says_that_the_meeting_is_held(
 
 def test_everybody_is_asked_anew_whether_they_come(db_session, world, director, seed):
     make.send_summons(db_session, world, seed)
-    person = reply_rows(db_session, seed.id)[0].person_id
+    person = list_reply_entities(db_session, seed.id)[0].person_id
     give_answer(
         db_session, actor=director, meeting=seed, person_id=person, answer=ReplyAnswer.ABSENT
     )
@@ -56,12 +56,12 @@ def test_everybody_is_asked_anew_whether_they_come(db_session, world, director, 
 
     reinstate(db_session, director, seed)
 
-    assert {row.answer for row in reply_rows(db_session, seed.id)} == {None}
+    assert {row.answer for row in list_reply_entities(db_session, seed.id)} == {None}
 
 
 @pytest.fixture
 def matter(db_session, world, director, meeting):
-    made = services.wait(
+    made = services.enqueue_matter(
         db_session,
         actor=director,
         body_id=world.board.id,
@@ -69,12 +69,12 @@ def matter(db_session, world, director, meeting):
         kind=ItemKind.DECISION,
         heading="Budget",
     )
-    waiting.take_up(db_session, actor=director, meeting=meeting, waiting_id=made.id)
+    waiting.take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=made.id)
     return made
 
 
 def headings(session, meeting):
-    return [item.heading for item in agenda.agenda(session, meeting.id)]
+    return [item.heading for item in agenda.load_agenda(session, meeting.id)]
 
 
 def test_what_waited_again_is_taken_back(db_session, world, director, meeting, matter):
@@ -83,13 +83,13 @@ def test_what_waited_again_is_taken_back(db_session, world, director, meeting, m
     assert reinstate(db_session, director, meeting) == []
 
     assert "Budget" in headings(db_session, meeting)
-    assert not queries.waiting(db_session, body_id=world.board.id, day=meeting.held_on)
+    assert not queries.list_waiting_matters(db_session, body_id=world.board.id, day=meeting.held_on)
 
 
 def test_what_has_been_taken_up_elsewhere_stays_there(db_session, world, director, meeting, matter):
     cancel(db_session, director, meeting)
     other = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
-    waiting.take_up(db_session, actor=director, meeting=other, waiting_id=matter.id)
+    waiting.take_up_matter(db_session, actor=director, meeting=other, waiting_id=matter.id)
 
     assert reinstate(db_session, director, meeting) == ["Budget"]
 
@@ -100,12 +100,12 @@ def test_what_has_been_taken_up_elsewhere_stays_there(db_session, world, directo
 def test_the_next_meeting_names_it_as_the_one_before(db_session, world, director, meeting):
     later = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
     cancel(db_session, director, meeting)
-    said = [item.clauses for item in agenda.agenda(db_session, later.id)]
+    said = [item.clauses for item in agenda.load_agenda(db_session, later.id)]
     assert ("lägga föregående protokoll till handlingarna",) in said
 
     reinstate(db_session, director, meeting)
 
-    said = [item.clauses for item in agenda.agenda(db_session, later.id)]
+    said = [item.clauses for item in agenda.load_agenda(db_session, later.id)]
     assert ("lägga protokollet från den 24 februari 2017 till handlingarna",) in said
 
 

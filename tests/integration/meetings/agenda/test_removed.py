@@ -24,7 +24,7 @@ def office(new_client, sign_in, world):
 
 def test_an_item_comes_back_with_its_text_proposal_case_and_annexes(db_session, world, office):
     meeting = cycle.summoned(db_session, world)
-    item = next(row for row in agenda.agenda(db_session, meeting.id) if row.case_id)
+    item = next(row for row in agenda.load_agenda(db_session, meeting.id) if row.case_id)
     annexes.add_annex(
         db_session,
         actor=cycle.office(world),
@@ -43,7 +43,7 @@ def test_an_item_comes_back_with_its_text_proposal_case_and_annexes(db_session, 
     form = next(f for f in page.tree.find(".//main").iter("form"))
     office.post(form.get("action"))
 
-    back = next(row for row in agenda.agenda(db_session, meeting.id) if row.case_id)
+    back = next(row for row in agenda.load_agenda(db_session, meeting.id) if row.case_id)
     assert (back.heading, back.kind, back.clauses) == (item.heading, item.kind, item.clauses)
     assert back.case_id == item.case_id
     assert [paper.title for paper in back.annexes] == ["Underlag"]
@@ -72,15 +72,17 @@ def test_an_item_that_was_summoned_to_comes_back_in_its_place_with_nothing_to_te
 ):
     meeting = cycle.summoned(db_session, world)
     given = {"actor": cycle.office(world), "meeting": meeting}
-    item = agenda.agenda(db_session, meeting.id)[2]
+    item = agenda.load_agenda(db_session, meeting.id)[2]
     annexes.add_annex(db_session, **given, item_id=item.id, filename="Skäl.txt", content=b"Text")
     summoning.send_summons(db_session, **given, after_version=1, late_accepted=True)
-    before = [(row.label, row.heading) for row in agenda.agenda(db_session, meeting.id)]
+    before = [(row.label, row.heading) for row in agenda.load_agenda(db_session, meeting.id)]
     db_session.commit()
     office.post(f"{DAY}/dagordning/{item.id}/ta-bort")
 
     page = office.get(f"{DAY}/borttaget")
     office.post(next(f for f in page.tree.find(".//main").iter("form")).get("action"))
 
-    assert [(row.label, row.heading) for row in agenda.agenda(db_session, meeting.id)] == before
-    assert summoning.summons_data(db_session, meeting)["andringar"] == []
+    assert [
+        (row.label, row.heading) for row in agenda.load_agenda(db_session, meeting.id)
+    ] == before
+    assert summoning.build_draft_context(db_session, meeting)["andringar"] == []

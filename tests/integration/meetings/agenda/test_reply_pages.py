@@ -29,14 +29,14 @@ def link(db_session, summoned):
     """Return a function that gives the reply URL in a user's e-mail."""
 
     def of(user):
-        token = replying.token_for(summoned.id, user.person_id, summoned.held_on)
+        token = replying.build_reply_key(summoned.id, user.person_id, summoned.held_on)
         return f"/sammantraden/svar/{token}"
 
     return of
 
 
 def answer_of(session, meeting, user):
-    rows = queries.replies(session, meeting.id)
+    rows = queries.list_replies(session, meeting.id)
     return next(row for row in rows if row.person_id == user.person_id)
 
 

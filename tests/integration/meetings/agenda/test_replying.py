@@ -13,7 +13,7 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import db
 from app.meetings.agenda import queries
 from app.meetings.agenda.domain import InviteePart, ReplyAnswer
-from app.meetings.agenda.queries.replies import reply_of
+from app.meetings.agenda.queries.replies import get_reply
 from app.meetings.agenda.services import agenda, planning, replying, summoning
 from tests.factories import meetings as make
 
@@ -64,7 +64,7 @@ def revise(session, world, meeting, **values):
 
 
 def task_of(session, meeting, user):
-    return reply_of(session, meeting_id=meeting.id, person_id=user.person_id).serves_for_id
+    return get_reply(session, meeting_id=meeting.id, person_id=user.person_id).serves_for_id
 
 
 def new_mail(outbox, before):
@@ -84,7 +84,7 @@ class TestAsking:
         )
         make.send_summons(db_session, world, meeting, reply_link=link_of)
 
-        asked = {row.person_id for row in queries.replies(db_session, meeting.id)}
+        asked = {row.person_id for row in queries.list_replies(db_session, meeting.id)}
         board = {user.person_id for user in world.board_users}
         assert asked >= board | {other.person_id}
         assert guest.id not in asked
@@ -93,13 +93,13 @@ class TestAsking:
 
     def test_only_the_hash_of_the_link_is_kept(self, db_session, world, summoned, outbox):
         person = world.chair.person_id
-        token = replying.token_for(summoned.id, person, summoned.held_on)
-        row = reply_of(db_session, meeting_id=summoned.id, person_id=person)
+        token = replying.build_reply_key(summoned.id, person, summoned.held_on)
+        row = get_reply(db_session, meeting_id=summoned.id, person_id=person)
 
         (mail,) = [m for m in outbox() if m.recipient == world.chair.person.email]
         assert link_of(token) in mail.body
         assert token not in row.token_hash
-        assert replying.reply_behind(db_session, token=token, address="").id == row.id
+        assert replying.get_reply_by_token(db_session, token=token, address="").id == row.id
 
     def test_an_answer_stands_when_the_summons_is_revised(
         self, db_session, world, summoned, say, clock, outbox
@@ -108,37 +108,37 @@ class TestAsking:
         agenda.add_item(db_session, actor=None, meeting=summoned, heading="Nytt ärende")
         make.send_summons(db_session, world, summoned, reply_link=link_of)
 
-        row = reply_of(db_session, meeting_id=summoned.id, person_id=world.chair.person_id)
+        row = get_reply(db_session, meeting_id=summoned.id, person_id=world.chair.person_id)
         assert row.answer is YES
 
     def test_a_meeting_moved_to_another_day_asks_anew_also_by_the_old_link(
         self, db_session, world, summoned, say, clock
     ):
         person = world.chair.person_id
-        old = replying.token_for(summoned.id, person, summoned.held_on)
+        old = replying.build_reply_key(summoned.id, person, summoned.held_on)
         say(world.chair, NO)
         revise(db_session, world, summoned, held_on=date(2017, 3, 3))
         with pytest.raises(DomainError) as waits:
             say(world.chair, YES)
         make.send_summons(db_session, world, summoned, reply_link=link_of)
 
-        row = reply_of(db_session, meeting_id=summoned.id, person_id=person)
+        row = get_reply(db_session, meeting_id=summoned.id, person_id=person)
         assert waits.value.code == "reply.moved"
         assert (row.answer, row.answered_at, row.asked_for) == (None, None, date(2017, 3, 3))
-        assert not [r for r in queries.replies(db_session, summoned.id) if r.serves_for_id]
-        assert replying.reply_behind(db_session, token=old, address="") is row
+        assert not [r for r in queries.list_replies(db_session, summoned.id) if r.serves_for_id]
+        assert replying.get_reply_by_token(db_session, token=old, address="") is row
         with pytest.raises(DomainError, match=r"reply\.unknown"):
-            replying.reply_behind(db_session, token=old[::-1], address="")
+            replying.get_reply_by_token(db_session, token=old[::-1], address="")
         clock.stop("2017-03-04T08:00")
         with pytest.raises(DomainError, match=r"reply\.unknown"):
-            replying.reply_behind(db_session, token=old, address="")
+            replying.get_reply_by_token(db_session, token=old, address="")
 
     def test_a_new_hour_keeps_the_answers(self, db_session, world, summoned, say):
         say(world.chair, FAR)
         revise(db_session, world, summoned, ends_at=time(16))
         make.send_summons(db_session, world, summoned, reply_link=link_of)
 
-        row = reply_of(db_session, meeting_id=summoned.id, person_id=world.chair.person_id)
+        row = get_reply(db_session, meeting_id=summoned.id, person_id=world.chair.person_id)
         assert row.answer is FAR
 
     def test_who_is_no_longer_called_is_no_longer_asked(self, db_session, world, meeting):
@@ -148,11 +148,13 @@ class TestAsking:
             db_session, actor=actor, meeting=meeting, invited=[(guest.id, InviteePart.OTHER)]
         )
         make.send_summons(db_session, world, meeting)
-        assert guest.id in {row.person_id for row in queries.replies(db_session, meeting.id)}
+        assert guest.id in {row.person_id for row in queries.list_replies(db_session, meeting.id)}
         planning.set_invitees(db_session, actor=actor, meeting=meeting, invited=[])
         make.send_summons(db_session, world, meeting)
 
-        assert guest.id not in {row.person_id for row in queries.replies(db_session, meeting.id)}
+        assert guest.id not in {
+            row.person_id for row in queries.list_replies(db_session, meeting.id)
+        }
 
 
 class TestSubstitutes:
@@ -175,7 +177,7 @@ class TestSubstitutes:
             == "Förfrågan om tjänstgöring, svara snarast: Styrelsens sammanträde 2017-02-24"
         )
         assert "Kent Arvidsson kan inte komma till styrelsens sammanträde" in asked.body
-        token = replying.token_for(summoned.id, substitute.person_id, summoned.held_on)
+        token = replying.build_reply_key(summoned.id, substitute.person_id, summoned.held_on)
         assert link_of(token) in asked.body
         assert "Hans Jonsered har tillfrågats om att tjänstgöra för dig." in told.body
 
@@ -194,7 +196,7 @@ class TestSubstitutes:
         say(regular, NO)
         order = []
         for _ in range(5):
-            (now,) = [r for r in queries.replies(db_session, summoned.id) if r.serves_for_id]
+            (now,) = [r for r in queries.list_replies(db_session, summoned.id) if r.serves_for_id]
             order.append(now.name)
             user = next(u for u in world.board_users if u.person_id == now.person_id)
             before = len(outbox())
@@ -220,13 +222,13 @@ class TestSubstitutes:
         regular, substitute = world.board_users[2], world.board_users[7]
         say(regular, NO)
         before = len(outbox())
-        replying.ask_after_lost_seats(db_session)
+        replying.update_substitutes_after_lost_seats(db_session)
         assert len(outbox()) == before
         ended = update(Seat).filter_by(person_id=substitute.person_id)
         db_session.execute(ended.values(valid_to=date(2017, 2, 20)))
 
         for _ in range(2):
-            replying.ask_after_lost_seats(db_session)
+            replying.update_substitutes_after_lost_seats(db_session)
 
         asked, told = outbox()[before:]
         assert asked.body.startswith("Hej Britt Westin")
@@ -277,12 +279,12 @@ def test_two_who_say_no_at_once_get_a_substitute_each(app, db_session, world, su
 
     def say_no(user):
         with app.app_context(), db.new_session() as own, db.committing(own):
-            token = replying.token_for(summoned.id, user.person_id, summoned.held_on)
-            row = replying.reply_behind(own, token=token, address="")
+            token = replying.build_reply_key(summoned.id, user.person_id, summoned.held_on)
+            row = replying.get_reply_by_token(own, token=token, address="")
             replying.give_answer(
                 own,
                 actor=None,
-                meeting=queries.meeting(own, row.meeting_id),
+                meeting=queries.get_meeting(own, row.meeting_id),
                 person_id=row.person_id,
                 answer=NO,
                 link_of=link_of,
@@ -294,7 +296,7 @@ def test_two_who_say_no_at_once_get_a_substitute_each(app, db_session, world, su
     for thread in threads:
         thread.join()
 
-    serving = [r for r in queries.replies(db_session, summoned.id) if r.serves_for_id]
+    serving = [r for r in queries.list_replies(db_session, summoned.id) if r.serves_for_id]
     assert {row.serves_for_id for row in serving} == {user.person_id for user in regulars}
     assert len(serving) == 2
     assert len(outbox()) == before + 4
@@ -320,14 +322,14 @@ class TestRefusals:
 
     def test_guesses_from_an_address_are_stopped(self, db_session, world, summoned):
         for _ in range(20):
-            replying.count_unknown(db_session, "192.0.2.1")
-        token = replying.token_for(summoned.id, world.chair.person_id, summoned.held_on)
+            replying.count_unknown_token(db_session, "192.0.2.1")
+        token = replying.build_reply_key(summoned.id, world.chair.person_id, summoned.held_on)
 
         with pytest.raises(DomainError) as stopped:
-            replying.reply_behind(db_session, token=token, address="192.0.2.1")
+            replying.get_reply_by_token(db_session, token=token, address="192.0.2.1")
 
         assert stopped.value.code == "reply.too_many"
-        assert replying.reply_behind(db_session, token=token, address="192.0.2.2")
+        assert replying.get_reply_by_token(db_session, token=token, address="192.0.2.2")
 
 
 def test_rule_sub_a_substitute_is_released_when_the_regular_has_lost_the_seat(
@@ -341,7 +343,7 @@ def test_rule_sub_a_substitute_is_released_when_the_regular_has_lost_the_seat(
     db_session.execute(ended.values(valid_to=date(2017, 2, 20)))
 
     for _ in range(2):
-        replying.ask_after_lost_seats(db_session)
+        replying.update_substitutes_after_lost_seats(db_session)
 
     (told,) = outbox()[before:]
     assert (told.recipient, row.serves_for_id) == (substitute.person.email, None)

@@ -56,7 +56,7 @@ def test_their_files_and_letters_tell_them_apart(db_session, world, second, outb
 
 
 def test_the_second_one_names_the_first_as_the_one_before(db_session, world, meeting, second):
-    clauses = [item.clauses for item in item_queries.agenda(db_session, second.id)]
+    clauses = [item.clauses for item in item_queries.load_agenda(db_session, second.id)]
 
     assert ("lägga protokollet från den 24 februari 2017 kl. 09.00 till handlingarna",) in clauses
 
@@ -65,7 +65,7 @@ def test_the_next_one_says_which_meeting_of_the_day_came_before(db_session, worl
     march = make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
 
     def said():
-        return item_queries.agenda(db_session, march.id)[2].clauses
+        return item_queries.load_agenda(db_session, march.id)[2].clauses
 
     assert said() == ("lägga protokollet från den 24 februari 2017 till handlingarna",)
     make.create_meeting(db_session, world, **LATER)
@@ -109,13 +109,15 @@ def test_another_body_may_meet_the_same_day_with_a_case_and_addresses_of_its_own
     other = make.create_meeting(db_session, world, body_id=world.group.id)
 
     assert other.day.slug == "2017-02-24-lsg"
-    assert queries.meeting_on(db_session, MeetingDate.from_slug("2017-02-24-lsg")).id == other.id
+    assert (
+        queries.get_meeting_on(db_session, MeetingDate.from_slug("2017-02-24-lsg")).id == other.id
+    )
     assert (
         register_queries.get_case(db_session, other.case_id).heading
         == "LSG:s sammanträde 2017-02-24"
     )
-    assert queries.meeting_on(db_session, other.held_on).id == meeting.id
-    assert queries.meeting_on(db_session, other.held_on, world.group.id).id == other.id
+    assert queries.get_meeting_on(db_session, other.held_on).id == meeting.id
+    assert queries.get_meeting_on(db_session, other.held_on, world.group.id).id == other.id
 
 
 def test_a_case_leads_to_the_meeting_that_takes_it_up(db_session, meeting, second):

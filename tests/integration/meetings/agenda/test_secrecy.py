@@ -19,7 +19,7 @@ OSL = "26 kap. 1 § OSL"
 
 
 def mark_item(office, db_session, meeting):
-    item = next(row for row in agenda.agenda(db_session, meeting.id) if row.annexes)
+    item = next(row for row in agenda.load_agenda(db_session, meeting.id) if row.annexes)
     address = f"{DAY}/dagordning/{item.id}"
     form = item_form(office, address) | {"secrecy": OSL, "do": "save"}
     assert office.post(address, data=form).status_code == 303
@@ -31,7 +31,7 @@ def mark_annex(office, _session, _meeting):
 
 
 def mark_case(office, db_session, meeting):
-    item = next(row for row in agenda.agenda(db_session, meeting.id) if row.case_id)
+    item = next(row for row in agenda.load_agenda(db_session, meeting.id) if row.case_id)
     register.mark_case(
         db_session,
         actor=None,
@@ -67,7 +67,7 @@ def test_what_somebody_lets_out_with_a_reason_is_attached_and_not_asked_about_ag
     assert office.post(f"{DAY}/kallelse", data=form).status_code == 303
     assert all(letter.attachments for letter in outbox())
 
-    item = agenda.agenda(db_session, seed.id)[0]
+    item = agenda.load_agenda(db_session, seed.id)[0]
     address = f"{DAY}/dagordning/{item.id}"
     office.post(address, data=item_form(office, address) | {"heading": "Nytt", "do": "save"})
 
@@ -77,7 +77,7 @@ def test_what_somebody_lets_out_with_a_reason_is_attached_and_not_asked_about_ag
 def test_a_personnummer_in_a_summons_is_read_after_logging_in(
     office, db_session, world, seed, outbox
 ):
-    item = agenda.agenda(db_session, seed.id)[0]
+    item = agenda.load_agenda(db_session, seed.id)[0]
     address = f"{DAY}/dagordning/{item.id}"
     typed = {"background": "Anna, 811228‑­9874, föredrar.", "do": "save"}
     office.post(address, data=item_form(office, address) | typed)
@@ -92,7 +92,7 @@ def test_a_personnummer_in_a_summons_is_read_after_logging_in(
 
 
 def test_another_number_with_the_same_beginning_is_asked_about_again(office, db_session, seed):
-    item = agenda.agenda(db_session, seed.id)[0]
+    item = agenda.load_agenda(db_session, seed.id)[0]
     address = f"{DAY}/dagordning/{item.id}"
 
     def write(number):
@@ -113,7 +113,7 @@ def test_another_number_with_the_same_beginning_is_asked_about_again(office, db_
 def test_what_does_not_show_in_an_annex_is_told_before_the_summons_is_sent(
     office, db_session, seed
 ):
-    paper = agenda.annexes(db_session, seed.id)[0]
+    paper = agenda.list_annexes(db_session, seed.id)[0]
     db_session.add(
         FileScan(sha256=paper.sha256, looked_at=clock.now(), finds=[["comment", "sidan 3", ""]])
     )
@@ -129,7 +129,7 @@ def test_a_revised_summons_does_not_tell_what_is_new_in_the_letter(
 ):
     mark_item(office, db_session, seed)
     make.send_summons(db_session, world, seed)
-    item = next(row for row in agenda.agenda(db_session, seed.id) if row.secrecy)
+    item = next(row for row in agenda.load_agenda(db_session, seed.id) if row.secrecy)
     address = f"{DAY}/dagordning/{item.id}"
     office.post(address, data=item_form(office, address) | {"heading": "Om Anna", "do": "save"})
 

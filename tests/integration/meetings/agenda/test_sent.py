@@ -29,7 +29,7 @@ def sent(db_session, world, seed):
 @pytest.fixture
 def item(db_session, seed, sent):
     """An item with annexes, which is in the summons."""
-    return next(row for row in item_queries.agenda(db_session, seed.id) if row.annexes)
+    return next(row for row in item_queries.load_agenda(db_session, seed.id) if row.annexes)
 
 
 def write_on(db_session, director, meeting, item):
@@ -136,7 +136,7 @@ def test_every_link_to_an_annex_in_a_sent_summons_gives_the_file_that_was_sent(
 def test_a_file_that_is_replaced_under_the_same_title_is_a_change_to_send(
     as_user, db_session, world, director, seed, item
 ):
-    annex = item_queries.annex(db_session, meeting_id=seed.id, number=item.annexes[0].number)
+    annex = item_queries.get_annex(db_session, meeting_id=seed.id, number=item.annexes[0].number)
     member, address = as_user(world.board_users[2]), f"{DAY}/bilaga/{annex.number}"
     before = member.get(address).data
     new = annexes.add_annex(
@@ -167,7 +167,7 @@ def test_a_summons_of_the_first_release_is_read_with_its_annexes(db_session, dir
         del one["slag"], one["fast"]
         for annex in one["bilagor"]:
             del annex["sha256"]
-    rows = item_queries.annexes(db_session, seed.id)
+    rows = item_queries.list_annexes(db_session, seed.id)
     file = files.store(
         db_session,
         actor=director,
@@ -191,18 +191,20 @@ def test_a_summons_of_the_first_release_is_read_with_its_annexes(db_session, dir
     told = {"kind": "revised", "sent_at": sent.sent_at, "sent_by": "Kansliet", "late": False}
     db_session.add(Summons(meeting_id=seed.id, version=2, file_version_id=file.id, **told))
 
-    read = queries.papers(db_session, seed, written=False)
+    read = queries.load_papers(db_session, seed, as_draft=False)
 
     assert read.sent.version == 2
     assert [(a.number, a.title, a.sha256) for a in read.annexes] == [
         (a.number, a.title, a.sha256) for a in rows
     ]
-    assert not services.since_sent(db_session, seed, item_queries.agenda(db_session, seed.id))
+    assert not services.compute_changes_since_summons(
+        db_session, seed, item_queries.load_agenda(db_session, seed.id)
+    )
 
 
 def test_an_item_that_has_gone_is_named_to_the_office(office, db_session, world, seed):
     make.send_summons(db_session, world, seed)
-    item = item_queries.items(db_session, seed.id)[4]
+    item = item_queries.list_item_entities(db_session, seed.id)[4]
     heading = item.heading
     agenda.remove_item(db_session, actor=None, meeting=seed, item_id=item.id)
 

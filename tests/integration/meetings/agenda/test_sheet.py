@@ -15,7 +15,7 @@ JSON = {"Accept": "application/json"}
 
 
 def headings(session, meeting):
-    return [f"{row.label} {row.heading}" for row in agenda.agenda(session, meeting.id)]
+    return [f"{row.label} {row.heading}" for row in agenda.load_agenda(session, meeting.id)]
 
 
 def test_one_undo_takes_back_a_paste_and_nothing_else(office, db_session, meeting):
@@ -72,7 +72,7 @@ def test_a_refused_paste_keeps_its_text(office, db_session, meeting, text):
 def test_a_closed_row_saves_its_heading_beside_anothers_text(office, db_session, seed):
     path = f"{AGENDA}/{item_id(db_session, seed, '6')}"
     rename = f"{path}/rubrik"
-    row, before = office.get(AGENDA).form(rename), agenda.agenda(db_session, seed.id)[5]
+    row, before = office.get(AGENDA).form(rename), agenda.load_agenda(db_session, seed.id)[5]
     office.post(path, data=item_form(office, path) | {"background": "Kollegans text"})
 
     assert office.post(rename, data=row | {"heading": "Ny"}, headers=JSON).status_code == 200
@@ -83,7 +83,7 @@ def test_a_closed_row_saves_its_heading_beside_anothers_text(office, db_session,
     assert [field["name"] for field in emptied.json["wrong"]] == ["heading"]
     assert office.post(rename, data=row | {"heading": "Nyare"}).status_code == 303
 
-    after = agenda.agenda(db_session, seed.id)[5]
+    after = agenda.load_agenda(db_session, seed.id)[5]
     assert (after.heading, after.background) == ("Nyare", "Kollegans text")
     assert (after.clauses, after.case_id) == (before.clauses, before.case_id)
 
@@ -94,7 +94,7 @@ def test_the_open_rows_buttons_save_its_text_first(office, db_session, meeting):
 
     def press(**values):
         status = office.post(path, data=item_form(office, path) | values).status_code
-        row = next(row for row in agenda.agenda(db_session, meeting.id) if row.id == second)
+        row = next(row for row in agenda.load_agenda(db_session, meeting.id) if row.id == second)
         return status, row.label, row.background, [annex.title for annex in row.annexes]
 
     files = [(BytesIO(make.PDF), "Offert.pdf"), (BytesIO(make.PDF), "Ritning.pdf")]

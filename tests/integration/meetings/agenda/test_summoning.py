@@ -36,7 +36,7 @@ def event_of(calendar):
 
 
 def test_the_seeds_meeting_has_thirteen_items_and_eight_annexes(db_session, seed):
-    items = item_queries.agenda(db_session, seed.id)
+    items = item_queries.load_agenda(db_session, seed.id)
 
     assert [item.label for item in items] == [str(n) for n in range(1, 14)]
     assert [a.number for item in items for a in item.annexes] == list(range(1, 9))
@@ -73,7 +73,7 @@ def test_the_document_has_every_item_with_its_proposal_and_annexes(db_session, w
     document = docx.Document(BytesIO(files.read_content(sent.file_version)))
     agenda = document.tables[-1]
     text = "\n".join(cell.text for row in agenda.rows for cell in row.cells)
-    for item in item_queries.agenda(db_session, seed.id):
+    for item in item_queries.load_agenda(db_session, seed.id):
         assert f"{item.label}. {item.heading}" in text
         assert all(clause in text for clause in item.clauses)
         assert all(f"Bilaga {a.number}" in text for a in item.annexes)
@@ -93,7 +93,7 @@ def test_before_it_is_sent_the_command_line_gets_a_draft(db_session, seed):
     made = summoning.render_summons(db_session, seed.held_on, None)
 
     assert made.rendered.gaps == ()
-    assert sending.last_summons(db_session, seed.id) is None
+    assert sending.find_last_summons(db_session, seed.id) is None
 
 
 def test_the_command_line_writes_the_summons_to_a_folder(app, db_session, world, seed, tmp_path):
@@ -136,7 +136,7 @@ def test_who_has_no_address_gets_it_on_paper(db_session, world, seed, outbox):
     sent = make.send_summons(db_session, world, seed)
 
     assert len(outbox()) == 11
-    (row,) = sending.summonses(db_session, seed.id)
+    (row,) = sending.list_summonses(db_session, seed.id)
     assert len(row.recipients) == 12
     assert [r.name for r in row.recipients if not r.email] == ["Rut Boman"]
     assert [r.name for r in sent.recipients if r.outbox_message_id is None] == ["Rut Boman"]
@@ -202,7 +202,7 @@ def test_the_summons_names_who_calls(db_session, world, meeting):
         meeting.convener_id = person_id
         db_session.flush()
         db_session.refresh(meeting)
-        return services.summons_data(db_session, meeting)["sammankallande"]
+        return services.build_draft_context(db_session, meeting)["sammankallande"]
 
     assert convener(None) == "Samordningsförbundet Älvbygden"
     world.chair.person.title = "kommunalråd"  # The title in the chair's own organisation.
@@ -233,7 +233,7 @@ def test_sending_again_without_a_change_is_refused(db_session, world, seed):
 def test_a_revised_summons_marks_what_changed(db_session, world, director, seed, clock, outbox):
     make.send_summons(db_session, world, seed)
     clock.move(days=1)
-    tenth = item_queries.agenda(db_session, seed.id)[9]
+    tenth = item_queries.load_agenda(db_session, seed.id)[9]
     edit_item(
         db_session,
         actor=director,
@@ -275,7 +275,7 @@ def test_rule_sum_a_late_summons_is_refused_until_somebody_accepts_it(
 
     sent = make.send_summons(db_session, world, seed, late_accepted=True)
     assert sent.late
-    event = sending.story(db_session, seed).events[0]
+    event = sending.load_history(db_session, seed).events[0]
     assert event.sentence == (
         "skickade kallelsen till 12 personer, senare än arbetsordningen säger"
     )
@@ -292,7 +292,7 @@ def test_rule_sum_the_last_day_is_in_time(db_session, world, seed, clock):
 def test_a_summons_to_nobody_or_about_nothing_is_refused_with_both_reasons(
     db_session, world, director, meeting
 ):
-    for item in item_queries.items(db_session, meeting.id):
+    for item in item_queries.list_item_entities(db_session, meeting.id):
         remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
     for invitee in db_session.scalars(select(Invitee)):
         db_session.delete(invitee)
@@ -315,7 +315,7 @@ def test_one_single_recipient_is_told_in_words(db_session, world, meeting):
 
     make.send_summons(db_session, world, meeting)
 
-    assert sending.story(db_session, meeting).events[0].sentence == (
+    assert sending.load_history(db_session, meeting).events[0].sentence == (
         "skickade kallelsen till en person"
     )
 
@@ -331,7 +331,7 @@ def test_a_meeting_is_cancelled_with_a_reason_that_everybody_gets(
     assert seed.cancelled_because == "Sjukdom"
     assert "Skäl: Sjukdom" in outbox()[-1].body
     assert outbox()[-1].heading == "Inställt: Styrelsens sammanträde 2017-02-24"
-    newest = sending.last_summons(db_session, seed.id)
+    newest = sending.find_last_summons(db_session, seed.id)
     assert (newest.kind, newest.file_version_id) == (SummonsKind.CANCELLATION, None)
     records = db_session.scalars(
         select(Record.content).where(Record.case_id == seed.case_id).order_by(Record.serial)
@@ -343,7 +343,7 @@ def test_cancelling_before_the_summons_tells_nobody(db_session, director, meetin
     summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="För få ärenden")
 
     assert outbox() == []
-    assert sending.last_summons(db_session, meeting.id) is None
+    assert sending.find_last_summons(db_session, meeting.id) is None
     assert meeting.calendar_sequence == 0
 
 
@@ -356,7 +356,7 @@ def test_cancelling_needs_a_reason(db_session, director, meeting):
 
 def test_a_meeting_that_has_begun_is_not_cancelled(db_session, world, director, meeting):
     make.send_summons(db_session, world, meeting)
-    services.step(
+    services.transition_meeting(
         db_session, actor=None, meeting=meeting, event=MeetingEvent.OPEN, sentence="öppnade"
     )
 

@@ -9,7 +9,7 @@ import pytest
 from app.kernel.core.actor import Role
 from app.kernel.mail.statuses import DISMISSED_PREFIX
 from app.meetings.agenda.queries import sending
-from app.meetings.agenda.queries.agenda import items
+from app.meetings.agenda.queries.agenda import list_item_entities
 from app.meetings.agenda.services import agenda, summoning
 from tests.factories import meetings as make
 from tests.integration.meetings.agenda.samples import DAY
@@ -53,7 +53,7 @@ class TestSummons:
         answer = office.get(f"{DAY}/kallelse/utkast.docx")
 
         assert answer.data.startswith(b"PK")
-        assert sending.last_summons(db_session, seed.id) is None
+        assert sending.find_last_summons(db_session, seed.id) is None
 
     def test_a_change_after_the_sending_asks_for_a_revised_one(
         self, office, db_session, world, seed, clock
@@ -200,7 +200,7 @@ class TestDrafts:
         self, office, db_session, world, seed
     ):
         other = make.create_meeting(db_session, world, held_on=date(2017, 4, 21))
-        number = items(db_session, seed.id)[0].id
+        number = list_item_entities(db_session, seed.id)[0].id
 
         for path in ("", "/ta-bort", "/bilagor"):
             address = f"/sammantraden/{other.held_on}/dagordning/{number}{path}"

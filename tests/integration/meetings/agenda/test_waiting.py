@@ -11,10 +11,10 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database.audit_log import AuditEntry, Recorder
 from app.meetings.agenda import queries, services
 from app.meetings.agenda.domain import ItemKind, WaitingReason
-from app.meetings.agenda.queries.agenda import items, removed
+from app.meetings.agenda.queries.agenda import list_item_entities, list_removal_entries
 from app.meetings.agenda.services import agenda, summoning
-from app.meetings.agenda.services.restoring import put_back
-from app.meetings.agenda.services.waiting import take_up
+from app.meetings.agenda.services.restoring import restore_removed
+from app.meetings.agenda.services.waiting import take_up_matter
 
 DAY = date(2017, 2, 24)
 
@@ -23,7 +23,7 @@ DAY = date(2017, 2, 24)
 def wait(db_session, director, world):
     def do(heading, **values):
         defaults = {"reason": WaitingReason.WISHED, "kind": ItemKind.DECISION}
-        return services.wait(
+        return services.enqueue_matter(
             db_session,
             actor=values.pop("actor", director),
             body_id=values.pop("body_id", world.board.id),
@@ -37,7 +37,7 @@ def wait(db_session, director, world):
 @pytest.fixture
 def waiting(db_session, world):
     def headings(day=DAY):
-        rows = queries.waiting(db_session, body_id=world.board.id, day=day)
+        rows = queries.list_waiting_matters(db_session, body_id=world.board.id, day=day)
         return [row.heading for row in rows]
 
     return headings
@@ -85,7 +85,7 @@ def test_a_matter_that_is_taken_up_becomes_an_item_with_all_its_words(
         reason=WaitingReason.TABLED,
     )
 
-    item = take_up(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
+    item = take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
 
     assert [clause.text for clause in item.clauses] == ["anta planen"]
     assert (item.heading, item.background, item.presenter, item.case_id) == (
@@ -101,11 +101,13 @@ def test_a_matter_that_is_taken_up_becomes_an_item_with_all_its_words(
 
 def test_a_matter_is_taken_up_or_struck_only_once(db_session, director, meeting, wait):
     matter = wait("Budget")
-    take_up(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
+    take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
 
     for act in (
-        lambda: take_up(db_session, actor=director, meeting=meeting, waiting_id=matter.id),
-        lambda: services.drop(db_session, actor=director, waiting_id=matter.id, reason="Klart"),
+        lambda: take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=matter.id),
+        lambda: services.drop_matter(
+            db_session, actor=director, waiting_id=matter.id, reason="Klart"
+        ),
     ):
         with pytest.raises(DomainError, match=r"waiting\.gone"):
             act()
@@ -115,15 +117,15 @@ def test_a_matter_is_taken_up_only_by_its_own_body(db_session, director, world, 
     matter = wait("Om gruppen", body_id=world.group.id)
 
     with pytest.raises(NotFound):
-        take_up(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
+        take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
     with pytest.raises(NotFound):
-        take_up(db_session, actor=director, meeting=meeting, waiting_id=999)
+        take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=999)
 
 
 def test_a_struck_matter_keeps_its_reason_and_waits_no_more(db_session, director, wait, waiting):
     matter = wait("Julfest")
 
-    services.drop(db_session, actor=director, waiting_id=matter.id, reason=" Ryms inte ")
+    services.drop_matter(db_session, actor=director, waiting_id=matter.id, reason=" Ryms inte ")
 
     assert waiting() == []
     assert matter.dropped_because == "Ryms inte"
@@ -132,20 +134,20 @@ def test_a_struck_matter_keeps_its_reason_and_waits_no_more(db_session, director
 
 def test_a_matter_is_not_struck_without_a_reason(db_session, director, wait):
     with pytest.raises(DomainError, match=r"waiting\.no_reason"):
-        services.drop(db_session, actor=director, waiting_id=wait("Julfest").id, reason=" ")
+        services.drop_matter(db_session, actor=director, waiting_id=wait("Julfest").id, reason=" ")
 
 
 def test_rule_f17_k16_what_must_be_notified_is_never_struck(db_session, director, wait, waiting):
     matter = wait("Anmälan", reason=WaitingReason.NOTIFICATION, kind=ItemKind.NOTIFICATION)
 
     with pytest.raises(DomainError, match=r"waiting\.must_notify"):
-        services.drop(db_session, actor=director, waiting_id=matter.id, reason="Glömt")
+        services.drop_matter(db_session, actor=director, waiting_id=matter.id, reason="Glömt")
     assert waiting() == ["Anmälan"]
 
 
 def test_a_matter_whose_item_is_removed_waits_again(db_session, director, meeting, wait, waiting):
     matter = wait("Budget")
-    item = take_up(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
+    item = take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
 
     agenda.remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
 
@@ -156,7 +158,7 @@ def test_the_matters_of_a_cancelled_meeting_wait_again(
     db_session, director, meeting, wait, waiting
 ):
     matter = wait("Budget")
-    take_up(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
+    take_up_matter(db_session, actor=director, meeting=meeting, waiting_id=matter.id)
 
     summoning.cancel_meeting(db_session, actor=director, meeting=meeting, reason="Snöstorm")
 
@@ -173,12 +175,12 @@ def test_an_item_that_is_put_back_leaves_a_struck_matter_struck(
     db_session, director, meeting, wait
 ):
     at, matter = {"actor": director, "meeting": meeting}, wait("Budget")
-    item = take_up(db_session, waiting_id=matter.id, **at)
+    item = take_up_matter(db_session, waiting_id=matter.id, **at)
     agenda.remove_item(db_session, item_id=item.id, **at)
-    services.drop(db_session, actor=director, waiting_id=matter.id, reason="Klart")
-    [entry] = removed(db_session, meeting.id)
+    services.drop_matter(db_session, actor=director, waiting_id=matter.id, reason="Klart")
+    [entry] = list_removal_entries(db_session, meeting.id)
 
-    assert put_back(db_session, entry_id=entry.id, **at) == "Budget"
+    assert restore_removed(db_session, entry_id=entry.id, **at) == "Budget"
     assert (matter.agenda_item_id, matter.dropped_because) == (None, "Klart")
 
 
@@ -187,8 +189,8 @@ def test_an_item_whose_place_the_log_did_not_keep_is_put_back_as_a_new_one(
 ):
     told = "tog bort ärendet ”Budget”"
     Recorder("agenda")(db_session, director, meeting, "item_removed", told, heading="Budget")
-    [entry] = removed(db_session, meeting.id)
+    [entry] = list_removal_entries(db_session, meeting.id)
 
-    put_back(db_session, actor=director, meeting=meeting, entry_id=entry.id)
+    restore_removed(db_session, actor=director, meeting=meeting, entry_id=entry.id)
 
-    assert [one.heading for one in items(db_session, meeting.id)].count("Budget") == 1
+    assert [one.heading for one in list_item_entities(db_session, meeting.id)].count("Budget") == 1

@@ -24,7 +24,7 @@ from tests.support.html_client import number_in
 @pytest.fixture
 def queue(db_session, director, world):
     def do(heading, reason=WaitingReason.TABLED, **values):
-        return services.wait(
+        return services.enqueue_matter(
             db_session,
             actor=director,
             body_id=world.board.id,
@@ -38,7 +38,9 @@ def queue(db_session, director, world):
 
 
 def headings(db_session, meeting):
-    return [f"{row.label} {row.heading}" for row in item_queries.agenda(db_session, meeting.id)]
+    return [
+        f"{row.label} {row.heading}" for row in item_queries.load_agenda(db_session, meeting.id)
+    ]
 
 
 class TestQueue:
@@ -73,10 +75,13 @@ class TestQueue:
         assert refused.status_code == 422
         assert office.post(path, data={"reason": "Ryms inte"}).status_code == 303
 
-        assert queries.waiting(db_session, body_id=world.board.id, day=meeting.held_on) == []
+        assert (
+            queries.list_waiting_matters(db_session, body_id=world.board.id, day=meeting.held_on)
+            == []
+        )
 
     def test_another_bodys_matter_is_no_page(self, office, world, meeting, queue, db_session):
-        matter = services.wait(
+        matter = services.enqueue_matter(
             db_session,
             actor=None,
             body_id=world.group.id,
@@ -101,7 +106,7 @@ class TestQueue:
 
         (item,) = [
             row
-            for row in item_queries.agenda(db_session, meeting.id)
+            for row in item_queries.load_agenda(db_session, meeting.id)
             if row.kind is ItemKind.NOTIFICATION
         ]
         assert item.blocks == [{"punkt": "Beslut 1, DB 1/2017"}, {"punkt": "Beslut 2"}]
@@ -120,7 +125,7 @@ class TestQueue:
 
         db_session.refresh(application)
         assert application.state is ApplicationState.ON_AGENDA
-        item = queries.item_about(
+        item = queries.find_item_about_case(
             db_session, meeting_id=meeting.id, case_id=application.case_id or 0
         )
         assert item is not None
@@ -225,7 +230,7 @@ class TestCopy:
         later = make.create_meeting(db_session, world, held_on=date(2017, 4, 28))
         source = next(
             row
-            for row in item_queries.agenda(db_session, seed.id)
+            for row in item_queries.load_agenda(db_session, seed.id)
             if row.annexes and row.standing is StandingPart.NONE
         )
         path = "/sammantraden/2017-04-28/dagordning/kopiera"
@@ -236,7 +241,7 @@ class TestCopy:
 
         with_annexes, without = [
             row
-            for row in item_queries.agenda(db_session, later.id)
+            for row in item_queries.load_agenda(db_session, later.id)
             if row.heading == source.heading
         ]
         assert [paper.title for paper in with_annexes.annexes] == [
@@ -284,7 +289,7 @@ class TestCoAuthors:
             data={"file": (BytesIO(make.PDF), "plan.pdf"), "title": "Plan"},
         )
 
-        item = item_queries.agenda(db_session, meeting.id)[2]
+        item = item_queries.load_agenda(db_session, meeting.id)[2]
         assert (item.background, item.clauses) == ("Skrivet av gruppen", ("anta planen",))
         assert item.heading == "Föregående protokoll"
         assert [paper.title for paper in item.annexes] == ["Plan"]
@@ -361,7 +366,7 @@ class TestCoAuthors:
 
         office.post(f"{path}/ta-bort")
 
-        assert item_queries.items_written_by(db_session, user.person_id, meeting.held_on) == []
+        assert item_queries.list_items_written_by(db_session, user.person_id, meeting.held_on) == []
 
     def test_nobody_is_named_once_the_agenda_is_closed(self, db_session, director, meeting):
         number = item_id(db_session, meeting, "3")

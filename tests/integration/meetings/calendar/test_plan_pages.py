@@ -10,7 +10,7 @@ from docx import Document
 
 from app.meetings.calendar import services as calendar
 from app.meetings.calendar.domain import DutyKind
-from app.meetings.calendar.routes import duty_tasks
+from app.meetings.calendar.routes import list_duty_tasks
 from tests.factories import cycle
 from tests.factories import meetings as make
 
@@ -90,7 +90,7 @@ def test_a_duty_that_is_not_done_is_a_task_after_the_turn_of_the_year(app, db_se
         done = {"year": 2017, "kind": kind, "done_on": date(2017, 2, 10), "reference": "§ 3"}
         calendar.mark_duty(db_session, actor=director, **done)
         with app.test_request_context():
-            return [one.href for one in duty_tasks(db_session, director, day)]
+            return [one.href for one in list_duty_tasks(db_session, director, day)]
 
     late = [f"{PLAN}/uppgift/{one}" for one in ("consultation", "budget")]
     assert left_after(DutyKind.ANNUAL_REPORT) == late

@@ -29,7 +29,7 @@ def board_id(db_session, world):
 
 @pytest.fixture
 def plan(db_session, director, earlier, board_id):
-    return services.propose(db_session, actor=director, body_id=board_id, year=2017)
+    return services.propose_plan(db_session, actor=director, body_id=board_id, year=2017)
 
 
 def facts(day, start=time(9), end=time(15), place="Kommunhuset"):
@@ -47,7 +47,7 @@ def test_nobody_is_proposed_to_meet_on_a_day_that_has_been(
 ):
     clock.stop("2017-06-01T09:00")
 
-    made = services.propose(db_session, actor=director, body_id=board_id, year=2017)
+    made = services.propose_plan(db_session, actor=director, body_id=board_id, year=2017)
 
     assert [day.held_on for day in made.days] == [date(2017, 11, 17)]
 
@@ -57,13 +57,13 @@ def test_a_cancelled_meeting_is_no_pattern(db_session, director, earlier, board_
         db_session, actor=director, meeting=earlier[0], reason="Förhinder", link=""
     )
 
-    made = services.propose(db_session, actor=director, body_id=board_id, year=2017)
+    made = services.propose_plan(db_session, actor=director, body_id=board_id, year=2017)
 
     assert [day.held_on for day in made.days] == [date(2017, 11, 17)]
 
 
 def test_meetings_that_are_planned_already_are_the_plan(db_session, director, earlier, board_id):
-    made = services.propose(db_session, actor=director, body_id=board_id, year=2016)
+    made = services.propose_plan(db_session, actor=director, body_id=board_id, year=2016)
 
     assert [day.meeting_id for day in made.days] == [one.id for one in earlier]
 
@@ -73,37 +73,37 @@ def test_a_cancelled_meeting_is_not_taken_in(db_session, director, earlier, boar
         db_session, actor=director, meeting=earlier[0], reason="Förhinder", link=""
     )
 
-    made = services.propose(db_session, actor=director, body_id=board_id, year=2016)
+    made = services.propose_plan(db_session, actor=director, body_id=board_id, year=2016)
 
     assert [day.meeting_id for day in made.days] == [earlier[1].id]
 
 
 def test_without_an_earlier_year_a_plan_begins_empty(db_session, director, world, board_id):
-    made = services.propose(db_session, actor=director, body_id=board_id, year=2017)
+    made = services.propose_plan(db_session, actor=director, body_id=board_id, year=2017)
 
     assert made.days == []
     with pytest.raises(DomainError, match=r"plan\.empty"):
-        services.adopt(db_session, actor=director, plan=made)
+        services.adopt_plan(db_session, actor=director, plan=made)
 
 
 def test_a_year_has_one_plan(db_session, director, plan, board_id):
     with pytest.raises(DomainError, match=r"plan\.exists"):
-        services.propose(db_session, actor=director, body_id=board_id, year=2017)
+        services.propose_plan(db_session, actor=director, body_id=board_id, year=2017)
 
 
 def test_two_people_at_the_same_moment_make_one_plan(
     db_session, director, plan, board_id, monkeypatch
 ):
-    monkeypatch.setattr(queries, "plan", lambda *_, **__: None)
+    monkeypatch.setattr(queries, "find_plan", lambda *_, **__: None)
 
     with pytest.raises(DomainError, match=r"plan\.exists"):
-        services.propose(db_session, actor=director, body_id=board_id, year=2017)
+        services.propose_plan(db_session, actor=director, body_id=board_id, year=2017)
     db_session.rollback()
 
 
 def test_adopting_makes_meetings_once(db_session, director, plan):
-    assert services.adopt(db_session, actor=director, plan=plan) == 2
-    assert services.adopt(db_session, actor=director, plan=plan) == 0
+    assert services.adopt_plan(db_session, actor=director, plan=plan) == 2
+    assert services.adopt_plan(db_session, actor=director, plan=plan) == 0
 
     assert plan.state is PlanState.ADOPTED
     held = select(Meeting.held_on).where(Meeting.held_on > date(2017, 1, 1))
@@ -123,12 +123,12 @@ def test_adopting_takes_a_meeting_that_somebody_planned_meanwhile(
         place="Annan plats",
     )
 
-    assert services.adopt(db_session, actor=director, plan=plan) == 1
+    assert services.adopt_plan(db_session, actor=director, plan=plan) == 1
     assert plan.days[0].meeting_id == own.id
 
 
 def test_a_day_added_to_an_adopted_plan_is_a_meeting_at_once(db_session, director, plan):
-    services.adopt(db_session, actor=director, plan=plan)
+    services.adopt_plan(db_session, actor=director, plan=plan)
 
     made = services.add_day(db_session, actor=director, plan=plan, facts=facts(date(2017, 6, 16)))
 
@@ -162,7 +162,7 @@ def test_a_day_that_cannot_be_is_refused(db_session, director, plan, wrong, code
 
 
 def test_what_has_become_a_meeting_is_changed_on_its_own_page(db_session, director, plan):
-    services.adopt(db_session, actor=director, plan=plan)
+    services.adopt_plan(db_session, actor=director, plan=plan)
     day = plan.days[0]
 
     with pytest.raises(DomainError, match="already_meeting"):
@@ -175,11 +175,11 @@ def test_what_has_become_a_meeting_is_changed_on_its_own_page(db_session, direct
 
 def test_another_plans_day_is_not_found(plan):
     with pytest.raises(NotFound):
-        queries.planned(plan, 0)
+        queries.get_planned_day(plan, 0)
 
 
 def done(session):
-    asked = queries.asked(session, 2017)
+    asked = queries.list_duties(session, 2017)
     return {duty.kind: (duty.done_on, duty.reference) for duty in asked if duty.done_on}
 
 
@@ -270,7 +270,7 @@ def test_the_plan_as_a_word_document(db_session, director, plan):
 
 
 def test_the_word_document_has_the_day_that_a_meeting_was_moved_to(db_session, director, plan):
-    services.adopt(db_session, actor=director, plan=plan)
+    services.adopt_plan(db_session, actor=director, plan=plan)
     held = next(day.meeting for day in plan.days if day.meeting)
     held.held_on, held.place = date(2017, 3, 10), "Stadshuset"
     db_session.flush()
@@ -299,5 +299,5 @@ def test_adopting_leaves_a_meeting_at_other_hours_of_the_day_alone(
         db_session, actor=director, body_id=board_id, place="Annan plats", **evening
     )
 
-    assert services.adopt(db_session, actor=director, plan=plan) == 2
+    assert services.adopt_plan(db_session, actor=director, plan=plan) == 2
     assert plan.days[0].meeting_id not in {None, own.id}

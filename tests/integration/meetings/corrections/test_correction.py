@@ -19,7 +19,7 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.kernel.database import audit_log, db
 from app.meetings.agenda.models import Meeting
 from app.meetings.corrections import queries, services
-from app.meetings.corrections.domain import WantedCorrection
+from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.corrections.models import Correction
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
@@ -28,7 +28,7 @@ from tests.factories import cycle, immediately
 from tests.factories.people import PASSWORD
 from tests.support.second_factor import strong
 
-WANTED = WantedCorrection.of(
+WANTED = CorrectionRequest.of(
     "den 31 mars 2017", "den 31 maj 2017", "Slutdagen blev fel när det skrevs."
 )
 
@@ -42,7 +42,7 @@ def number_of(session, meeting):
 
 
 def prepared(session, world, meeting, wanted=WANTED):
-    return services.prepare(
+    return services.prepare_correction(
         session,
         actor=chair(world),
         meeting=meeting,
@@ -52,7 +52,7 @@ def prepared(session, world, meeting, wanted=WANTED):
 
 
 def correct(session, world, meeting, wanted=WANTED, **values):
-    return services.correct(
+    return services.sign_correction(
         session,
         **{
             "actor": chair(world),
@@ -90,7 +90,7 @@ def test_rule_unl_a_rattelse_is_a_signed_note_and_the_attested_bytes_stay(db_ses
     assert made.assurance.startswith("password_")
     content = files.read_content(made.file_version)
     assert hashlib.sha256(content).hexdigest() == made.sha256
-    kept = minutes.current_version(db_session, meeting.id)
+    kept = minutes.find_current_version(db_session, meeting.id)
     assert (kept.id, kept.sha256) == (version.id, hashlib.sha256(before).hexdigest())
     assert files.read_content(kept.file_version) == before
     assert made.minutes_version_id == version.id
@@ -123,28 +123,32 @@ def test_rule_unl_a_second_rattelse_gets_the_next_number(db_session, world, cloc
         db_session,
         world,
         meeting,
-        WantedCorrection.of("Aktivitetscoach", "Aktivitetscoachen", "Stavfel."),
+        CorrectionRequest.of("Aktivitetscoach", "Aktivitetscoachen", "Stavfel."),
     )
 
     assert second.number == 2
-    rows = queries.of_meeting(db_session, meeting.id)
+    rows = queries.list_meeting_corrections(db_session, meeting.id)
     assert [row.number for row in rows] == [1, 2]
-    by_paragraph = queries.of_paragraphs(db_session, [second.paragraph_id, 0])
+    by_paragraph = queries.map_corrections_by_paragraph(db_session, [second.paragraph_id, 0])
     assert [row.number for row in by_paragraph[second.paragraph_id]] == [1, 2]
-    assert queries.of_paragraphs(db_session, []) == {}
-    assert queries.correction(db_session, meeting_id=meeting.id, number=2).id == second.id
+    assert queries.map_corrections_by_paragraph(db_session, []) == {}
+    assert queries.get_correction(db_session, meeting_id=meeting.id, number=2).id == second.id
     with pytest.raises(NotFound):
-        queries.correction(db_session, meeting_id=meeting.id, number=3)
+        queries.get_correction(db_session, meeting_id=meeting.id, number=3)
 
 
 def test_rule_unl_the_director_makes_it_as_director(db_session, world):
     meeting, _ = cycle.attested(db_session, world)
     actor = world.actor(world.director, Role.DIRECTOR)
     number = number_of(db_session, meeting)
-    made = services.prepare(db_session, actor=actor, meeting=meeting, number=number, wanted=WANTED)
+    made = services.prepare_correction(
+        db_session, actor=actor, meeting=meeting, number=number, wanted=WANTED
+    )
 
     assert made.context["underskrift"]["roll"] == "förbundschef"
-    again = services.prepare(db_session, actor=actor, meeting=meeting, number=number, wanted=WANTED)
+    again = services.prepare_correction(
+        db_session, actor=actor, meeting=meeting, number=number, wanted=WANTED
+    )
     assert again.sha256 == made.sha256  # what is shown is what is signed
 
 
@@ -176,7 +180,7 @@ def test_rule_unl_nothing_is_corrected_before_everybody_has_signed(db_session, w
 
     assert refusal.value.code == "correction.not_attested"
     with pytest.raises(NotFound):
-        services.attested_paragraph(db_session, meeting, 999)
+        services.get_attested_paragraph(db_session, meeting, 999)
 
 
 def test_rule_unl_a_paragraph_attested_at_once_is_corrected_before_the_whole_minutes(
@@ -193,7 +197,7 @@ def test_rule_unl_text_that_the_paragraph_does_not_say_is_not_corrected(db_sessi
     meeting, _ = cycle.attested(db_session, world)
 
     with pytest.raises(DomainError) as refusal:
-        prepared(db_session, world, meeting, WantedCorrection.of("något annat", "x", "y"))
+        prepared(db_session, world, meeting, CorrectionRequest.of("något annat", "x", "y"))
 
     assert refusal.value.code == "correction.not_said"
 
@@ -215,21 +219,21 @@ def test_rule_unl_a_rattelse_needs_strong_login(db_session, world):
         correct(db_session, world, meeting, strong=wrong)
 
     assert refusal.value.code == "accounts.wrong_password"
-    assert queries.of_meeting(db_session, meeting.id) == []
+    assert queries.list_meeting_corrections(db_session, meeting.id) == []
 
 
 def test_rule_unl_an_extract_made_afterwards_holds_the_rattelse(db_session, world):
     meeting, _ = cycle.attested(db_session, world)
     number = number_of(db_session, meeting)
     values = {"actor": cycle.office(world), "meeting": meeting}
-    _, before = minutes_services.extract_data(db_session, **values, numbers=[number])
+    _, before = minutes_services.prepare_extract(db_session, **values, numbers=[number])
     assert before["rattelser"] == []
 
     correct(db_session, world, meeting)
 
-    _, after = minutes_services.extract_data(db_session, **values, numbers=[number])
+    _, after = minutes_services.prepare_extract(db_session, **values, numbers=[number])
     assert "ska rätteligen vara ”den 31 maj 2017”" in after["rattelser"][0]
-    _, other = minutes_services.extract_data(db_session, **values, numbers=[number - 1])
+    _, other = minutes_services.prepare_extract(db_session, **values, numbers=[number - 1])
     assert other["rattelser"] == []
 
 
@@ -294,7 +298,7 @@ def test_rule_unl_two_who_correct_at_once_get_a_number_each_or_read_again(app, d
     makers = []
     for user in people:
         actor = world.actor(user, Role.DIRECTOR)
-        made = services.prepare(
+        made = services.prepare_correction(
             db_session, actor=actor, meeting=meeting, number=number, wanted=WANTED
         )
         makers.append((actor, made.sha256, strong(db_session, user, PASSWORD)))
@@ -306,7 +310,7 @@ def test_rule_unl_two_who_correct_at_once_get_a_number_each_or_read_again(app, d
             gate.wait()
             try:
                 with db.committing(own):
-                    services.correct(
+                    services.sign_correction(
                         own,
                         actor=actor,
                         meeting=own.get_one(Meeting, meeting_id),
@@ -325,5 +329,5 @@ def test_rule_unl_two_who_correct_at_once_get_a_number_each_or_read_again(app, d
         thread.join()
 
     assert codes == ["correction.changed"]
-    assert [row.number for row in queries.of_meeting(db_session, meeting_id)] == [1]
+    assert [row.number for row in queries.list_meeting_corrections(db_session, meeting_id)] == [1]
     assert kernel_clock.today() == cycle.AFTERNOON.date()

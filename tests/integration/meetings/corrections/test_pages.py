@@ -153,7 +153,7 @@ def test_rule_unl_of_a_paragraph_attested_at_once_the_rattelse_leads_to_its_own_
     shown = chair.get(f"{DAY}/rattelser/1")
     assert f"{DAY}/paragraf/{one.number}/omedelbar" in shown.text
     assert chair.get(f"{DAY}/paragraf/{one.number + 1}/ratta").status_code == 404
-    told = access.notes_of(db_session, [one.id])
+    told = access.map_notes_by_paragraph(db_session, [one.id])
     assert told[one.id][0].title == "Rättelse 1"
 
 

@@ -10,7 +10,7 @@ from sqlalchemy import select
 
 from app.kernel.health import locks
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain.decision import decide
+from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.shortcuts import is_untouched
 from app.meetings.minutes.models import Paragraph
@@ -39,12 +39,20 @@ def test_a_paragraph_that_is_read_alone_decides_as_in_the_whole_minutes(db_sessi
     def summarize(facts, paragraph):
         problems = [problem.code for problem in decision_problems(facts, paragraph)]
         written = (paragraph.clauses, paragraph.proposal, paragraph.proposed_ruling)
-        return decide(facts, paragraph), problems, written, is_untouched(paragraph), facts.charter
+        return (
+            compute_decision(facts, paragraph),
+            problems,
+            written,
+            is_untouched(paragraph),
+            facts.charter,
+        )
 
     motion(opened, "goran")
     whole, needing_whole = opened.facts, []
     for paragraph in whole.paragraphs:
-        alone = queries.read_alone(db_session, db_session.get_one(Paragraph, paragraph.id))
+        alone = queries.load_single_paragraph(
+            db_session, db_session.get_one(Paragraph, paragraph.id)
+        )
         if alone is None:
             needing_whole.append(paragraph.id)
         else:
@@ -64,7 +72,7 @@ def test_autosave_keeps_the_decision_that_a_vote_gave(office, opened):
     after = facts.by_id(before.id)
     assert after.notes == "Frågan tas upp igen i vår."
     assert after.clauses == before.clauses != before.proposal
-    assert answer["hidden"]["digest"] == decide(facts, after).digest
+    assert answer["hidden"]["digest"] == compute_decision(facts, after).digest
 
 
 def test_a_search_finds_what_was_just_autosaved_and_not_what_it_replaced(

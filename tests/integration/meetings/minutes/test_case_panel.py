@@ -86,7 +86,7 @@ def test_rule_o5_the_auditor_sees_no_draft_agenda_and_no_number_before_the_attes
 
 def draft_about_the_case(session, world):
     actor = cycle.office(world)
-    first = agenda_queries.meeting_on(session, HELD)
+    first = agenda_queries.get_meeting_on(session, HELD)
     meeting = agenda_services.create_meeting(
         session,
         actor=actor,

@@ -11,8 +11,8 @@ from app.meetings.agenda import services as agenda_services
 from app.meetings.agenda.domain import ItemDetails
 from app.meetings.agenda.models import AgendaItem, Annex, WaitingMatter
 from app.meetings.agenda.queries import agenda
-from app.meetings.agenda.services.agenda import details_of
-from app.meetings.agenda.services.waiting import take_up
+from app.meetings.agenda.services.agenda import get_item_details
+from app.meetings.agenda.services.waiting import take_up_matter
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.services import outcomes, writing
 
@@ -70,9 +70,9 @@ def test_a_tabled_election_comes_back_with_whom_how_many_how_long_and_its_papers
         ends_at=time(15),
         place="Norrsele",
     )
-    back = take_up(held.session, actor=held.actor, meeting=coming, waiting_id=matter.id)
-    assert details_of(back) == whole
-    again = agenda.papers_of(held.session, back)
+    back = take_up_matter(held.session, actor=held.actor, meeting=coming, waiting_id=matter.id)
+    assert get_item_details(back) == whole
+    again = agenda.list_item_annexes(held.session, back)
     assert [(one.title, one.file_version_id) for one in again] == [
         ("Valberedningens förslag", stored)
     ]

@@ -51,12 +51,12 @@ def test_a_committee_meets_with_a_quorum_words_and_numbers_of_its_own(
 
     answer = office.post("/sammantraden/nytt", data=NEW | {"body_id": str(committee.id)})
     assert answer.headers["Location"] == f"{PAGE}/dagordning#nytt-arende"
-    meeting = agenda_queries.meeting_on(db_session, date(2017, 2, 24), committee.id)
+    meeting = agenda_queries.get_meeting_on(db_session, date(2017, 2, 24), committee.id)
     make.send_summons(db_session, world, meeting)
     db_session.commit()
     office.post(f"{PAGE}/narvaro/oppna", data={"opened_at": "09.00"})
 
-    facts = queries.minutes_whole(db_session, meeting.id)
+    facts = queries.load_minutes(db_session, meeting.id)
     assert (facts.seats, facts.series) == (2, f"{committee.id}:2017")
     assert facts.charter.decision_words == "Arbetsutskottet beslutar:"
     assert "Kallelse till arbetsutskottets sammanträde" in office.get(f"{PAGE}/kallelse").words
@@ -66,7 +66,9 @@ def test_its_first_agenda_has_no_earlier_minutes(db_session, world, committee):
     first = make.create_meeting(db_session, world, body_id=committee.id)
     second = make.create_meeting(db_session, world, body_id=committee.id, held_on=date(2017, 3, 24))
 
-    said = [[row.heading for row in agenda.agenda(db_session, one.id)] for one in (first, second)]
+    said = [
+        [row.heading for row in agenda.load_agenda(db_session, one.id)] for one in (first, second)
+    ]
     assert ["Föregående protokoll" in headings for headings in said] == [False, True]
 
 
@@ -87,7 +89,9 @@ def test_its_decisions_wait_to_be_notified_to_the_board(db_session, world, commi
     for user in cycle.signers(world):
         cycle.sign(db_session, meeting, version, user)
 
-    (waiting,) = agenda_queries.waiting(db_session, body_id=world.board.id, day=cycle.HELD)
+    (waiting,) = agenda_queries.list_waiting_matters(
+        db_session, body_id=world.board.id, day=cycle.HELD
+    )
     assert waiting.heading.startswith("Arbetsutskottets protokoll den 18 november 2016, §§ ")
     assert waiting.reason is WaitingReason.NOTIFICATION
 

@@ -20,7 +20,7 @@ def test_large_minutes_are_cheap_to_save_and_fetch_and_are_rendered_before_the_f
     saving.fill(app)
     with app.app_context(), db.new_session() as session:
         meeting_id = session.scalars(select(Paragraph.meeting_id)).first()
-        before = queries.minutes_whole(session, meeting_id)
+        before = queries.load_minutes(session, meeting_id)
     client = bench.signed_in(app)
     for field in ("heading", "background", "notes", "dispatch_to"):
         saving.make_autosave(client, field)()
@@ -29,7 +29,7 @@ def test_large_minutes_are_cheap_to_save_and_fetch_and_are_rendered_before_the_f
 
     assert len(saving.list_statements(app, save)) <= saving.STATEMENT_BUDGET
     with app.app_context(), db.new_session() as session:
-        after = queries.minutes_whole(session, meeting_id)
+        after = queries.load_minutes(session, meeting_id)
         row = session.get_one(Paragraph, after.at(10).id)
         assert before != after == queries.with_saved_paragraph(before, row)
 

@@ -6,7 +6,7 @@ from datetime import date
 
 from app.meetings.minutes import services
 from app.meetings.minutes.queries import frozen
-from app.meetings.minutes.routes.reading import shorten
+from app.meetings.minutes.routes.reading import shorten_clause
 from app.meetings.minutes.services import freezing
 from tests.factories import cycle
 
@@ -21,7 +21,7 @@ def test_the_list_holds_every_paragraph_of_the_year_with_its_decision(
 
     page = client.get("/sammantraden/beslut/2016")
 
-    rows = frozen.decisions(db_session, year=2016, attested_only=True)
+    rows = frozen.list_decisions(db_session, year=2016, attested_only=True)
     assert [row.number for row in rows] == list(range(1, 17))
     assert page.heading.replace("\u00ad", "") == "Beslutsförteckning 2016"
     assert "§ 5 2016-09-08 Förlängning av tre insatser 2016/0002 att förlänga" in page.words
@@ -57,13 +57,13 @@ def test_rule_o5_only_the_office_sees_what_is_not_attested_and_nobody_a_draft(
 
 def test_rule_o5_unlocked_minutes_leave_the_list(db_session, world):
     meeting, _ = cycle.frozen(db_session, world)
-    services.unlock(db_session, actor=None, meeting=meeting, reason="Skrivfel")
+    services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Skrivfel")
     db_session.flush()
 
-    assert frozen.decisions(db_session, year=2016, attested_only=False) == []
+    assert frozen.list_decisions(db_session, year=2016, attested_only=False) == []
     # They keep their numbers, so no earlier meeting needs to be seen to first.
     cycle.summoned(db_session, world, date(2016, 9, 8))
-    assert freezing.to_freeze_first(db_session, cycle.facts(db_session, meeting)) == []
+    assert freezing.warn_of_earlier_meetings(db_session, cycle.facts(db_session, meeting)) == []
 
 
 def test_the_list_asks_as_many_statements_for_many_rows_as_for_few(
@@ -102,7 +102,8 @@ def test_applicants_and_groups_do_not_see_the_list(db_session, world, client, si
 
 
 def test_a_long_decision_is_cut_between_words():
-    assert shorten("bevilja medel") == "bevilja medel"
+    assert shorten_clause("bevilja medel") == "bevilja medel"
     assert (
-        shorten("a" * 80 + " " + "b" * 75 + ", och mycket mera") == "a" * 80 + " " + "b" * 75 + " …"
+        shorten_clause("a" * 80 + " " + "b" * 75 + ", och mycket mera")
+        == "a" * 80 + " " + "b" * 75 + " …"
     )

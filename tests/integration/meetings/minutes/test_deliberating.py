@@ -196,8 +196,8 @@ def test_rule_k2_after_the_closing_only_what_was_notified_in_time_is_written(
 def test_rule_k2_once_the_minutes_are_frozen_nothing_is_written(db_session: Session) -> None:
     made = seed_minutes_closed(db_session)
     row = dissent(made, "karin")
-    version = freezing.fingerprint(db_session, made.facts)
-    freezing.freeze(db_session, actor=made.actor, meeting=made.meeting, version=version)
+    version = freezing.compute_fingerprint(db_session, made.facts)
+    freezing.freeze_minutes(db_session, actor=made.actor, meeting=made.meeting, version=version)
     with pytest.raises(DomainError, match=r"minutes\.not_open"):
         dissent(made, "karin", id=row.id, motivation="För sent.")
 

@@ -337,11 +337,11 @@ def test_other_addresses_are_not_found_and_frozen_minutes_refused(
     for path in ("/yrkande/99999", "/omrostning/99999", "/../99/yrkande"):
         assert client.get(f"{ONE}{path}").status_code == 404
     assert client.get("/sammantraden/2016-11-18/protokoll/skriv/99/yrkande").status_code == 404
-    freezing.freeze(
+    freezing.freeze_minutes(
         db_session,
         actor=made.actor,
         meeting=made.meeting,
-        version=freezing.fingerprint(db_session, made.facts),
+        version=freezing.compute_fingerprint(db_session, made.facts),
     )
     db_session.commit()
     page = client.get(f"{ONE}/yrkande")

@@ -53,7 +53,7 @@ def test_rule_att_the_frozen_minutes_have_the_signers_of_each_paragraph(
     db_session: Session,
 ) -> None:
     made = played(db_session)
-    version = freezing.freeze(db_session, actor=made.actor, meeting=made.meeting)
+    version = freezing.freeze_minutes(db_session, actor=made.actor, meeting=made.meeting)
     db_session.commit()
     signed = {one.name: one.role for one in version.signers}
     assert signed["Karin Wallmark"] in {SignerRole.CHAIR, SignerRole.ATTESTER}

@@ -287,11 +287,11 @@ def test_frozen_minutes_are_not_written(
 ) -> None:
     made = seed_minutes_closed(db_session)
     row = made.facts.at(6)
-    freezing.freeze(
+    freezing.freeze_minutes(
         db_session,
         actor=made.actor,
         meeting=made.meeting,
-        version=freezing.fingerprint(db_session, made.facts),
+        version=freezing.compute_fingerprint(db_session, made.facts),
     )
     sign_in(client, made.user("helena"))
     assert client.get(f"{WRITE}?oppen=6").status_code == 303

@@ -60,8 +60,8 @@ def test_signatures_on_paper_voided_versions_and_extracts_go_along(
 ):
     actor = cycle.office(world)
     meeting, _ = cycle.frozen(db_session, world)
-    services.unlock(db_session, actor=actor, meeting=meeting, reason="Fel datum i § 3")
-    version = freezing.freeze(db_session, actor=actor, meeting=meeting)
+    services.unlock_minutes(db_session, actor=actor, meeting=meeting, reason="Fel datum i § 3")
+    version = freezing.freeze_minutes(db_session, actor=actor, meeting=meeting)
     chair, *others = cycle.signers(world)
     signing.register_paper(
         db_session,
@@ -106,18 +106,18 @@ def test_an_attested_meeting_is_attested_where_it_arrives(app, db_session, share
 
     round_trip(app, db_session, shared_database)
 
-    there = agenda_queries.meeting_on(db_session, HELD)
+    there = agenda_queries.get_meeting_on(db_session, HELD)
     assert there.state is MeetingState.ATTESTED
-    frozen = queries.current_version(db_session, there.id)
+    frozen = queries.find_current_version(db_session, there.id)
     assert frozen is not None
     assert frozen.sha256 == sha256
     assert [p.number for p in facts(db_session).paragraphs] == numbers
     with pytest.raises(DomainError):
-        services.unlock(db_session, actor=None, meeting=there, reason="Fel")
+        services.unlock_minutes(db_session, actor=None, meeting=there, reason="Fel")
 
 
 def facts(session):
-    return queries.minutes_whole(session, agenda_queries.meeting_on(session, HELD).id)
+    return queries.load_minutes(session, agenda_queries.get_meeting_on(session, HELD).id)
 
 
 def test_rule_num_the_series_goes_on_after_what_arrived(app, db_session, shared_database, world):
@@ -137,7 +137,7 @@ def test_rule_o4_what_arrived_is_registered_and_in_the_log(app, db_session, shar
 
     round_trip(app, db_session, shared_database)
 
-    there = agenda_queries.meeting_on(db_session, HELD)
+    there = agenda_queries.get_meeting_on(db_session, HELD)
     [record] = register.list_records(db_session, there.case_id)
     assert record.content == "Sammanträdet 2016-11-18, inläst från fil"
     assert {"protokoll-2016-11-18.docx"} <= {file.filename for file in record.files}

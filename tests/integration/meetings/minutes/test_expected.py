@@ -38,7 +38,7 @@ def opened(db_session, world):
                 answer=said,
             )
         session.open_meeting(db_session, actor=make.director(world), meeting=meeting)
-        rows = writing.attendances_of(db_session, meeting.id)
+        rows = writing.list_attendances(db_session, meeting.id)
         return {row.person_id: row for row in rows}, meeting
 
     return do
@@ -53,7 +53,7 @@ def test_rule_sub_who_has_said_no_is_away_and_the_asked_substitute_serves(
     assert not regular.present
     assert substitute.present
     assert substitute.replaces_id == regular.id
-    table = queries.minutes_whole(db_session, meeting.id).table
+    table = queries.load_minutes(db_session, meeting.id).table
     assert table.quorum(1).text == "5 av 5, beslutsför"
 
 

@@ -41,7 +41,7 @@ def with_a_late_member(session, world):
             to_paragraph_id=facts.at(last).id if last else None,
             at=time(10, 15) if kind is ChangeKind.ARRIVED else None,
         )
-    version = freezing.freeze(session, actor=None, meeting=meeting)
+    version = freezing.freeze_minutes(session, actor=None, meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(session, meeting, version, user)
     return meeting
@@ -49,7 +49,7 @@ def with_a_late_member(session, world):
 
 def context(session, world, meeting, *numbers):
     actor = cycle.office(world)
-    _, data = services.extract_data(session, actor=actor, meeting=meeting, numbers=numbers)
+    _, data = services.prepare_extract(session, actor=actor, meeting=meeting, numbers=numbers)
     return data
 
 
@@ -107,7 +107,7 @@ def test_rule_att_an_extract_names_those_who_signed_its_paragraphs(db_session, w
         from_paragraph_id=fifth.id,
         to_paragraph_id=fifth.id,
     )
-    version = freezing.freeze(db_session, actor=None, meeting=meeting)
+    version = freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
     users = {user.person_id: user for user in (*cycle.signers(world), *world.board_users)}
     for signer in version.signers:
         cycle.sign(db_session, meeting, version, users[signer.person_id])
@@ -149,7 +149,7 @@ def test_an_extract_is_kept_as_word_and_registered(db_session, world):
         "Protokollsutdrag §§ 4–5",
         file.id,
     )
-    assert [row.paragraphs for row in frozen.extracts(db_session, meeting.id)] == ["§§ 4–5"]
+    assert [row.paragraphs for row in frozen.list_extracts(db_session, meeting.id)] == ["§§ 4–5"]
 
 
 @pytest.mark.parametrize(

@@ -34,7 +34,7 @@ def test_rule_num_the_paragraphs_get_numbers_when_the_minutes_are_frozen(db_sess
     stored = select(Paragraph.number).where(Paragraph.meeting_id == meeting.id)
     assert set(db_session.scalars(stored)) == {None}
 
-    freezing_services.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    freezing_services.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
 
     assert numbers(db_session, meeting) == list(range(1, 9))
     assert all(row.numbered for row in cycle.facts(db_session, meeting).paragraphs)
@@ -56,7 +56,7 @@ def test_freezing_keeps_the_document_its_sha256_its_data_and_who_signs(db_sessio
     meeting, version = cycle.frozen(db_session, world)
     db_session.commit()
 
-    kept = queries.current_version(db_session, meeting.id)
+    kept = queries.find_current_version(db_session, meeting.id)
     content = files.read_content(kept.file_version)
     assert kept.id == version.id
     assert hashlib.sha256(content).hexdigest() == kept.sha256 == kept.file_version.sha256
@@ -83,7 +83,7 @@ def test_freezing_is_registered_and_stands_in_the_meetings_story(db_session, wor
 def test_freezing_again_changes_nothing(db_session, world):
     meeting, version = cycle.frozen(db_session, world)
 
-    again = freezing_services.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    again = freezing_services.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
 
     assert again.id == version.id
     assert db_session.scalars(select(MinutesVersion)).all() == [version]
@@ -116,7 +116,7 @@ def test_rule_k6_everything_that_is_missing_is_said_at_once_and_nothing_is_froze
     )
 
     with pytest.raises(DomainError) as refused:
-        freezing_services.freeze(db_session, actor=actor, meeting=meeting)
+        freezing_services.freeze_minutes(db_session, actor=actor, meeting=meeting)
 
     assert refused.value.code == "freeze.incomplete"
     assert [str(reason)[:30] for reason in refused.value.details["reasons"]] == [
@@ -131,7 +131,7 @@ def test_rule_k6_everything_that_is_missing_is_said_at_once_and_nothing_is_froze
 def test_nobody_freezes_a_text_that_has_changed_since_it_was_read(db_session, world):
     meeting = cycle.drafted(db_session, world)
     actor = cycle.office(world)
-    read = freezing_services.fingerprint(db_session, cycle.facts(db_session, meeting))
+    read = freezing_services.compute_fingerprint(db_session, cycle.facts(db_session, meeting))
     first = cycle.facts(db_session, meeting).paragraphs[0]
     writing.save_paragraph(
         db_session,
@@ -144,11 +144,13 @@ def test_nobody_freezes_a_text_that_has_changed_since_it_was_read(db_session, wo
     )
 
     with pytest.raises(DomainError) as refused:
-        freezing_services.freeze(db_session, actor=actor, meeting=meeting, version=read)
+        freezing_services.freeze_minutes(db_session, actor=actor, meeting=meeting, version=read)
     assert refused.value.code == "freeze.changed"
 
-    seen = freezing_services.fingerprint(db_session, cycle.facts(db_session, meeting))
-    frozen = freezing_services.freeze(db_session, actor=actor, meeting=meeting, version=seen)
+    seen = freezing_services.compute_fingerprint(db_session, cycle.facts(db_session, meeting))
+    frozen = freezing_services.freeze_minutes(
+        db_session, actor=actor, meeting=meeting, version=seen
+    )
     assert frozen.number == 1
 
 
@@ -157,7 +159,7 @@ def test_minutes_of_a_meeting_that_is_not_closed_cannot_be_frozen(db_session, wo
     open_meeting(db_session, actor=cycle.office(world), meeting=meeting)
 
     with pytest.raises(DomainError) as refused:
-        freezing_services.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+        freezing_services.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
 
     assert refused.value.code == "freeze.not_drafting"
 
@@ -169,21 +171,21 @@ def test_rule_unl_unlocking_voids_the_version_and_the_signatures_and_keeps_the_n
     cycle.sign(db_session, meeting, version, world.chair)
     actor = cycle.office(world)
 
-    services.unlock(db_session, actor=actor, meeting=meeting, reason="Fel datum i § 5")
+    services.unlock_minutes(db_session, actor=actor, meeting=meeting, reason="Fel datum i § 5")
     db_session.commit()
 
     assert meeting.state is MeetingState.MINUTES_DRAFTING
-    assert queries.current_version(db_session, meeting.id) is None
+    assert queries.find_current_version(db_session, meeting.id) is None
     assert version.void_reason == "Fel datum i § 5"
     assert numbers(db_session, meeting) == list(range(1, 9))
     assert audit_log.list_state_changes(db_session, meeting)[-1].note == "Fel datum i § 5"
     assert len(db_session.scalars(select(Attestation)).all()) == 1
 
-    again = freezing_services.freeze(db_session, actor=actor, meeting=meeting)
+    again = freezing_services.freeze_minutes(db_session, actor=actor, meeting=meeting)
     assert again.number == 2
-    assert queries.current_version(db_session, meeting.id).attestations == []
+    assert queries.find_current_version(db_session, meeting.id).attestations == []
     assert again.file_version.document_id == version.file_version.document_id
-    assert [one.number for one in queries.voided_versions(db_session, meeting.id)] == [1]
+    assert [one.number for one in queries.list_voided_versions(db_session, meeting.id)] == [1]
 
 
 def test_rule_num_a_paragraph_added_after_unlocking_comes_last_with_the_next_number(
@@ -192,7 +194,7 @@ def test_rule_num_a_paragraph_added_after_unlocking_comes_last_with_the_next_num
     meeting, _ = cycle.frozen(db_session, world)
     other, _ = cycle.frozen(db_session, world, date(2016, 12, 9))
     actor = cycle.office(world)
-    services.unlock(db_session, actor=actor, meeting=meeting, reason="En paragraf saknas")
+    services.unlock_minutes(db_session, actor=actor, meeting=meeting, reason="En paragraf saknas")
     added = writing.add_paragraph(
         db_session, actor=actor, meeting=meeting, heading="Ny fråga", after_id=None
     )
@@ -206,7 +208,7 @@ def test_rule_num_a_paragraph_added_after_unlocking_comes_last_with_the_next_num
         clauses=["bordlägga ärendet"],
     )
 
-    version = freezing_services.freeze(db_session, actor=actor, meeting=meeting)
+    version = freezing_services.freeze_minutes(db_session, actor=actor, meeting=meeting)
 
     assert numbers(db_session, other) == list(range(9, 17))
     assert numbers(db_session, meeting) == [*range(1, 9), 17]
@@ -222,7 +224,9 @@ def test_nobody_writes_into_minutes_that_are_being_frozen(app, db_session, world
 
     def freeze():
         with app.app_context(), db.new_session() as own, db.committing(own):
-            freezing_services.freeze(own, actor=None, meeting=own.get_one(Meeting, meeting.id))
+            freezing_services.freeze_minutes(
+                own, actor=None, meeting=own.get_one(Meeting, meeting.id)
+            )
             freezing.set()
             time_module.sleep(0.2)
 
@@ -258,7 +262,7 @@ def test_rule_unl_unlocking_needs_a_reason(db_session, world, reason, code):
     meeting, version = cycle.frozen(db_session, world)
 
     with pytest.raises(DomainError) as refused:
-        services.unlock(db_session, actor=None, meeting=meeting, reason=reason)
+        services.unlock_minutes(db_session, actor=None, meeting=meeting, reason=reason)
 
     assert (refused.value.code, refused.value.field) == (code, "reason")
     assert version.voided_at is None
@@ -268,7 +272,7 @@ def test_rule_unl_after_everybody_has_signed_nothing_is_unlocked(db_session, wor
     meeting, version = cycle.attested(db_session, world)
 
     with pytest.raises(DomainError) as refused:
-        services.unlock(db_session, actor=None, meeting=meeting, reason="Ångrar mig")
+        services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Ångrar mig")
 
     assert refused.value.code == "unlock.attested"
     assert version.voided_at is None
@@ -278,7 +282,7 @@ def test_rule_unl_a_draft_cannot_be_unlocked(db_session, world):
     meeting = cycle.drafted(db_session, world)
 
     with pytest.raises(DomainError) as refused:
-        services.unlock(db_session, actor=None, meeting=meeting, reason="Varför inte")
+        services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Varför inte")
 
     assert refused.value.code == "unlock.not_frozen"
 
@@ -329,7 +333,9 @@ def test_the_frozen_data_tells_presence_and_a_decision_that_became_another(db_se
         dispatch_to="Insatsägarna\nLSG",
     )
 
-    data = freezing_services.freeze(db_session, actor=actor, meeting=meeting).file_version.data
+    data = freezing_services.freeze_minutes(
+        db_session, actor=actor, meeting=meeting
+    ).file_version.data
 
     late = next(p for p in data["beslutande"] if p["namn"] == "Ann Edvall")
     assert late["paragrafer"] == "§§ 5–8"

@@ -28,11 +28,11 @@ from tests.support.second_factor import code_for
 
 
 def freeze(session, meeting):
-    freezing.freeze(session, actor=None, meeting=meeting)
+    freezing.freeze_minutes(session, actor=None, meeting=meeting)
 
 
 def attest(session, meeting, actor):
-    version = queries.current_version(session, meeting.id)
+    version = queries.find_current_version(session, meeting.id)
     signing.sign_in_tool(
         session,
         actor=actor,
@@ -90,7 +90,7 @@ def test_rule_num_a_kill_during_freezing_leaves_nothing_and_freezing_again_is_wh
     assert counts(db_session) == before
     assert db_session.get_one(Meeting, meeting.id).state is MeetingState.MINUTES_DRAFTING
 
-    version = freezing.freeze(db_session, actor=None, meeting=meeting)
+    version = freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
     db_session.commit()
     assert [row.number for row in cycle.facts(db_session, meeting).paragraphs] == [*range(1, 9)]
     assert (version.number, len(version.signers)) == (1, 3)

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.minutes import exchange, queries
-from app.meetings.minutes.documents import minutes_context
+from app.meetings.minutes.documents import build_minutes_context
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.services import freezing
 from tests.factories import hard_meeting as hard
@@ -43,12 +43,14 @@ def imported(app, db_session, shared_database, clock, file) -> tuple[Session, Mi
     hard.settle_seats(session)
     exchange.import_meeting(session, actor=None, content=file.read_bytes())
     session.commit()
-    return session, queries.minutes_whole(session, agenda_queries.meeting_on(session, hard.HELD).id)
+    return session, queries.load_minutes(
+        session, agenda_queries.get_meeting_on(session, hard.HELD).id
+    )
 
 
 def said(session: Any, facts: MinutesFacts) -> dict[str, list[str]]:
     """Return each §'s lines of text in the minutes, keyed by its heading."""
-    context = minutes_context(facts, organisation.get_association(session))
+    context = build_minutes_context(facts, organisation.get_association(session))
     return {str(one["rubrik"]): list(_lines(one)) for one in context["paragrafer"]}
 
 
@@ -89,12 +91,16 @@ def test_word_says_it_all(db_session, play):
 
 
 def test_nothing_is_left_out_and_all_who_led_or_wrote_sign(db_session, play):
-    stopping = [one for one in freezing.missing(db_session, play.facts) if one.weight == "error"]
+    stopping = [
+        one
+        for one in freezing.list_freezing_problems(db_session, play.facts)
+        if one.weight == "error"
+    ]
     assert stopping == []
 
-    play.do(freezing.freeze)
+    play.do(freezing.freeze_minutes)
 
-    context = minutes_context(play.facts, organisation.get_association(db_session))
+    context = build_minutes_context(play.facts, organisation.get_association(db_session))
     assert [(one["namn"], one["roll"], one["paragrafer"]) for one in context["underskrifter"]] == [
         ("Bo Almqvist", "ordförande", "§§ 1–8, 10–12"),
         ("Maj Lindell", "sekreterare", ""),
@@ -149,5 +155,7 @@ def test_a_file_without_options_prints_its_words_and_asks_what_they_were_about(i
     assert (
         "avslå ansökan med motiveringen att insatsen inte bygger på ett gemensamt behov"
     ) in application
-    stopping = [each.code for each in freezing.missing(*imported) if each.weight == "error"]
+    stopping = [
+        each.code for each in freezing.list_freezing_problems(*imported) if each.weight == "error"
+    ]
     assert stopping.count("freeze.question_unknown") == 6

@@ -39,7 +39,7 @@ def at(as_user, world, clock):
 def planned(office, session, **values):
     answer = office.post("/sammantraden/nytt", data=NEW | values)
     assert answer.status_code == 303
-    return agenda_queries.meeting_on(session, date(2017, 2, 24))
+    return agenda_queries.get_meeting_on(session, date(2017, 2, 24))
 
 
 def opened(office, session, world, meeting):
@@ -64,7 +64,7 @@ def test_a_meeting_past_midnight(office, db_session, world, outbox, at):
     opened(office, db_session, world, meeting)
     event = next(iter(Calendar.from_ical(outbox()[-1].calendar).walk("VEVENT")))
     assert event["dtend"].dt.isoformat() == "2017-02-25T01:30:00+01:00"
-    first = queries.minutes_whole(db_session, meeting.id).at(1).id
+    first = queries.load_minutes(db_session, meeting.id).at(1).id
     adjourn(
         db_session,
         actor=None,
@@ -89,7 +89,7 @@ def test_a_meeting_of_two_days(office, db_session, world, at):
     opened(office, db_session, world, meeting)
     office = at("2017-02-25T15:20")
     assert office.get(f"{PAGE}/narvaro/avsluta").form()["closed_on"] == "2017-02-25"
-    first = queries.minutes_whole(db_session, meeting.id).at(1).id
+    first = queries.load_minutes(db_session, meeting.id).at(1).id
     adjourn(
         db_session,
         actor=None,
@@ -109,8 +109,8 @@ def test_a_meeting_of_two_days(office, db_session, world, at):
     assert b'"closed_on": "2017-02-25"' in written
 
     # Rule K7: the fortnight is counted from the last day, wherever it is shown.
-    assert queries.attestation(db_session, meeting.id).last_day == date(2017, 3, 11)
-    assert writing.unfinished(db_session) == {date(2017, 2, 24): date(2017, 2, 25)}
+    assert queries.get_attestation_dates(db_session, meeting.id).last_day == date(2017, 3, 11)
+    assert writing.map_unfinished_minutes(db_session) == {date(2017, 2, 24): date(2017, 2, 25)}
 
 
 def test_a_meeting_of_two_days_is_moved_as_long_as_it_was(office, db_session):
@@ -119,7 +119,7 @@ def test_a_meeting_of_two_days_is_moved_as_long_as_it_was(office, db_session):
 
     office.post(f"{PAGE}/andra", data=form | {"held_on": "2017-03-03"})
 
-    moved = agenda_queries.meeting_on(db_session, date(2017, 3, 3))
+    moved = agenda_queries.get_meeting_on(db_session, date(2017, 3, 3))
     assert moved.ends_on == date(2017, 3, 4)
 
 

@@ -16,7 +16,7 @@ from app.kernel.database import audit_log
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import WaitingMatter
 from app.meetings.minutes import queries, services
-from app.meetings.minutes.domain.immediate import immediate_problems, signers_at
+from app.meetings.minutes.domain.immediate import immediate_problems, list_paragraph_signers
 from app.meetings.minutes.domain.terms import Outcome, RecusalGround, SignerRole
 from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries import frozen
@@ -72,8 +72,8 @@ def test_rule_imm_one_paragraph_is_frozen_by_itself_with_its_own_signers(db_sess
         (world.board_users[2].person_id, SignerRole.ATTESTER),
     ]
     assert meeting.state is MeetingState.MINUTES_DRAFTING
-    assert queries.current_version(db_session, meeting.id) is None
-    assert [v.id for v in queries.immediate_versions(db_session, meeting.id)] == [version.id]
+    assert queries.find_current_version(db_session, meeting.id) is None
+    assert [v.id for v in queries.list_immediate_versions(db_session, meeting.id)] == [version.id]
     assert records(db_session, "Omedelbart") == [f"Omedelbart justerad {one.label}, låst"]
     content = files.read_content(version.file_version)
     assert content[:2] == b"PK"
@@ -91,7 +91,7 @@ def test_rule_imm_freezing_the_same_paragraph_twice_changes_nothing(db_session, 
     )
 
     assert again.id == version.id
-    assert len(frozen.versions(db_session, meeting.id, version.paragraph_id)) == 1
+    assert len(frozen.list_versions(db_session, meeting.id, version.paragraph_id)) == 1
 
 
 def test_rule_imm_it_can_be_frozen_while_the_meeting_goes_on(db_session, world):
@@ -151,8 +151,8 @@ def test_rule_imm_a_paragraph_that_was_not_declared_is_not_frozen_by_itself(db_s
 def test_rule_imm_nobody_freezes_a_text_that_was_changed_since_it_was_read(db_session, world):
     meeting, one = immediately.declared(db_session, world)
     facts = cycle.facts(db_session, meeting)
-    read = freezing.immediate_context(db_session, facts, facts.at(one.place))
-    mark = freezing.fingerprint_of(read)
+    read = freezing.build_current_immediate_context(db_session, facts, facts.at(one.place))
+    mark = freezing.hash_context(read)
     services.add_clause(
         db_session, actor=None, meeting=meeting, paragraph_id=one.id, clause="be om en rapport"
     )
@@ -177,7 +177,7 @@ def test_rule_imm_the_decision_comes_back_to_its_case_once(db_session, world):
     ]
     assert any("därmed omedelbart justerad" in sentence for sentence in told)
 
-    whole = freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    whole = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     for user in cycle.signers(world):
         immediately.sign(db_session, whole, user)
 
@@ -190,7 +190,7 @@ def test_rule_imm_the_whole_minutes_say_when_and_hold_the_same_text(db_session, 
     meeting, version = immediately.attested(db_session, world)
     one = immediately.the_paragraph(db_session, meeting)
 
-    whole = freezing.freeze(db_session, actor=None, meeting=meeting)
+    whole = freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
 
     row = whole.file_version.data["paragrafer"][one.place - 1]
     alone = version.file_version.data["paragrafer"][0]
@@ -205,7 +205,7 @@ def test_rule_imm_the_whole_minutes_wait_until_the_paragraph_is_attested(db_sess
     meeting, _version = immediately.frozen(db_session, world)
 
     with pytest.raises(DomainError) as refusal:
-        freezing.freeze(db_session, actor=None, meeting=meeting)
+        freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
 
     assert refusal.value.code == "freeze.incomplete"
     assert "alla har inte justerat" in refusal.value.details["reasons"][0]
@@ -221,7 +221,7 @@ def test_rule_imm_the_whole_minutes_are_refused_when_the_paragraph_differs(db_se
     db_session.expire_all()
 
     with pytest.raises(DomainError) as refusal:
-        freezing.freeze(db_session, actor=None, meeting=meeting)
+        freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
 
     assert "rubriken skiljer sig" in " ".join(refusal.value.details["reasons"])
 
@@ -229,7 +229,10 @@ def test_rule_imm_the_whole_minutes_are_refused_when_the_paragraph_differs(db_se
 def test_rule_imm_a_declared_paragraph_that_is_not_frozen_is_pointed_out(db_session, world):
     meeting, _one = immediately.declared(db_session, world)
 
-    codes = [p.code for p in freezing.missing(db_session, cycle.facts(db_session, meeting))]
+    codes = [
+        p.code
+        for p in freezing.list_freezing_problems(db_session, cycle.facts(db_session, meeting))
+    ]
 
     assert "freeze.immediate_not_frozen" in codes
 
@@ -255,7 +258,7 @@ def test_rule_imm_a_tabled_matter_waits_once_the_paragraph_is_attested(db_sessio
 
     waiting = select(WaitingMatter.source)
     assert list(db_session.scalars(waiting)) == [f"paragraph:{one.id}"]
-    whole = freezing.freeze(db_session, actor=actor, meeting=meeting)
+    whole = freezing.freeze_minutes(db_session, actor=actor, meeting=meeting)
     for user in cycle.signers(world):
         immediately.sign(db_session, whole, user)
     assert list(db_session.scalars(waiting)) == [f"paragraph:{one.id}"]
@@ -276,13 +279,13 @@ def test_rule_att_an_attester_who_is_recused_does_not_sign_the_paragraph(db_sess
     )
     facts = cycle.facts(db_session, meeting)
 
-    assert [s.role for s in signers_at(facts, one.place)] == [
+    assert [s.role for s in list_paragraph_signers(facts, one.place)] == [
         SignerRole.CHAIR,
         SignerRole.SECRETARY,
     ]
     codes = [problem.code for problem in immediate_problems(facts, facts.at(one.place))]
     assert codes == ["freeze.nobody_to_attest"]
-    data = freezing.immediate_context(db_session, facts, facts.at(one.place))
+    data = freezing.build_current_immediate_context(db_session, facts, facts.at(one.place))
     assert [row["namn"] for row in data["javiga"]] == [attester.name]
 
 
@@ -292,10 +295,10 @@ def test_rule_att_whoever_both_leads_and_writes_signs_the_paragraph_once(db_sess
     people = tuple(replace(p, takes_minutes=p.chairs) for p in facts.attendees)
     alone = replace(facts, attendees=people)
 
-    roles = [s.role for s in signers_at(alone, one.place)]
+    roles = [s.role for s in list_paragraph_signers(alone, one.place)]
 
     assert roles == [SignerRole.CHAIR, SignerRole.ATTESTER]
-    data = freezing.immediate_context(db_session, alone, alone.at(one.place))
+    data = freezing.build_current_immediate_context(db_session, alone, alone.at(one.place))
     assert data["underskrifter"][0]["roll"] == "ordförande och sekreterare"
 
 
@@ -323,7 +326,7 @@ def test_rule_imm_an_extract_holds_one_such_paragraph_at_a_time(db_session, worl
     meeting, one = immediately.declared(db_session, world)
     values = {"actor": None, "meeting": meeting}
     with pytest.raises(DomainError) as refusal:
-        services.extract_data(db_session, **values, numbers=[one.number])
+        services.prepare_extract(db_session, **values, numbers=[one.number])
     assert refusal.value.code == "extract.not_attested"
     version = freezing.freeze_immediate(
         db_session, actor=None, meeting=meeting, paragraph_id=one.id
@@ -337,7 +340,7 @@ def test_rule_imm_an_extract_holds_one_such_paragraph_at_a_time(db_session, worl
         ([one.number + 1], "extract.unknown"),
     ):
         with pytest.raises(DomainError) as refusal:
-            services.extract_data(db_session, **values, numbers=numbers)
+            services.prepare_extract(db_session, **values, numbers=numbers)
         assert (refusal.value.code, refusal.value.field) == (code, "numbers")
 
 
@@ -346,6 +349,6 @@ def test_rule_att_without_anybody_who_led_it_nobody_signs_as_chair(db_session, w
     facts = cycle.facts(db_session, meeting)
     people = tuple(p for p in facts.attendees if p.takes_minutes)
 
-    roles = [s.role for s in signers_at(replace(facts, attendees=people), one.place)]
+    roles = [s.role for s in list_paragraph_signers(replace(facts, attendees=people), one.place)]
 
     assert roles == [SignerRole.SECRETARY]

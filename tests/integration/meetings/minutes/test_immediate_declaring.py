@@ -64,7 +64,7 @@ def test_rule_num_numbers_given_later_go_on_and_never_collide(opened, world):
         opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(14)
     )
     opened.do(freezing.declare_immediate)  # once more changes nothing
-    freezing.freeze(opened.session, actor=opened.actor, meeting=opened.meeting)
+    freezing.freeze_minutes(opened.session, actor=opened.actor, meeting=opened.meeting)
 
     place = opened.about("Förlängning").place
     assert numbers(opened)[:place] == given[:place]
@@ -139,7 +139,7 @@ def test_what_has_no_decision_is_not_attested_at_once(opened):
 
 def test_rule_imm_the_minutes_say_that_it_is_attested_at_once(held):
     held.do(freezing.declare_immediate)
-    version = freezing.freeze(held.session, actor=held.actor, meeting=held.meeting)
+    version = freezing.freeze_minutes(held.session, actor=held.actor, meeting=held.meeting)
     rows = version.file_version.data["paragrafer"]
     said = {row["rubrik"]: row["omedelbart_justerad"] for row in rows}
     assert said.pop("Förlängning av tre insatser") == "Paragrafen justeras omedelbart."
@@ -149,7 +149,7 @@ def test_rule_imm_the_minutes_say_that_it_is_attested_at_once(held):
 def test_an_item_taken_up_before_its_turn_is_told(held):
     held.do(writing.move_paragraph, "Förstudie", step=-1)
     one = held.about("Förstudie")
-    version = freezing.freeze(held.session, actor=held.actor, meeting=held.meeting)
+    version = freezing.freeze_minutes(held.session, actor=held.actor, meeting=held.meeting)
     told = version.file_version.data["paragrafer"][one.place - 1]["narvaro"]
     assert told == ["Ärende 6 på dagordningen behandlas före ärende 5."]
     assert held.facts.at(1).standing is StandingPart.OPENING

@@ -302,17 +302,17 @@ def test_rule_unl_unlocking_while_the_last_one_signs_lets_one_of_them_come_secon
         held = session.get(type(meeting), meeting_id)
         values = {"actor": None, "meeting": held, "reason": "Fel"}
         if whole:
-            services.unlock(session, **values)
+            services.unlock_minutes(session, **values)
         else:
             services.unlock_immediate(session, **values, paragraph_id=paragraph_id)
 
     def sign(session):
-        immediately.sign(session, queries.version(session, version_id), session.merge(last))
+        immediately.sign(session, queries.get_version(session, version_id), session.merge(last))
 
     faults = _race(app, unlock, sign)
 
     db_session.expire_all()
-    kept = queries.version(db_session, version_id)
+    kept = queries.get_version(db_session, version_id)
     assert len(faults) == 1
     assert (not kept.waiting) is (kept.voided_at is None)
     assert faults[0] in {"attest.not_frozen", "unlock.attested", "immediate.attested"}
@@ -341,7 +341,7 @@ def test_rule_imm_a_changed_name_stops_nothing_and_the_paragraph_reads_as_signed
     changes.add_change(
         db_session, **given, attendance_id=row, kind=ChangeKind.LEFT, from_paragraph_id=later.id
     )
-    whole = freezing.freeze(db_session, **given).data
+    whole = freezing.freeze_minutes(db_session, **given).data
 
     assert whole["paragrafer"][one.place - 1]["jav"] == version.data["paragrafer"][0]["jav"]
     assert former in version.data["paragrafer"][0]["jav"][0]

@@ -92,7 +92,7 @@ def test_rule_unl_the_office_unlocks_it_and_the_old_version_says_that_it_does_no
 def test_rule_unl_voided_minutes_are_read_with_their_reason(as_user, db_session, world):
     meeting, version = cycle.frozen(db_session, world)
     version_id = version.id
-    services.unlock(db_session, actor=None, meeting=meeting, reason="Fel namn")
+    services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Fel namn")
     office = as_user(world.director)
 
     shown = office.get(f"{DAY}/protokoll")
@@ -100,7 +100,7 @@ def test_rule_unl_voided_minutes_are_read_with_their_reason(as_user, db_session,
     old = office.get(f"{DAY}/lydelse/{version_id}")
     assert "Gäller inte" in old.text
     assert "Fel namn" in old.text
-    again = freezing.freeze(db_session, actor=None, meeting=meeting)
+    again = freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
     db_session.commit()
     assert office.get(f"{DAY}/lydelse/{again.id}").status_code == 404
 
@@ -134,7 +134,7 @@ def test_rule_imm_a_paragraph_that_nobody_declared_has_no_such_page(as_user, db_
 def test_rule_imm_meeting_mode_shows_the_frozen_paragraph_and_goes_on(as_user, db_session, world):
     meeting, _version = immediately.frozen(db_session, world)
     one = immediately.the_paragraph(db_session, meeting)
-    access.go_to(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
+    access.set_current_paragraph(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
     following = cycle.facts(db_session, meeting).at(one.place + 1)
     office = as_user(world.director)
 
@@ -155,7 +155,7 @@ def test_rule_imm_an_extract_is_taken_of_it_before_the_minutes_are_attested(
 
     shown = office.get(f"{DAY}/utdrag/{one.number}")
     assert "Paragrafen justerades omedelbart den" in shown.text
-    _, data = services.extract_data(
+    _, data = services.prepare_extract(
         db_session, actor=cycle.office(world), meeting=meeting, numbers=[one.number]
     )
     assert data["rubrik"].startswith("Utdrag ur protokoll från styrelsens")
@@ -184,7 +184,7 @@ def test_rule_imm_those_who_sign_it_find_it_in_what_they_have_to_do(as_user, db_
 def test_rule_imm_the_minutes_lead_to_the_paragraph_as_it_was_attested(as_user, db_session, world):
     meeting, _ = immediately.attested(db_session, world)
     number = immediately.the_paragraph(db_session, meeting).number
-    freezing.freeze(db_session, actor=None, meeting=meeting)
+    freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
     db_session.commit()
 
     shown = as_user(world.director).get(f"{DAY}/protokoll")

@@ -38,8 +38,8 @@ def leave_out(field):
 
 def test_a_template_that_only_looks_otherwise_leaves_nothing_out(db_session, written):
     files.copy_template_to_folder(PROTOKOLL)
-    facts = queries.minutes_whole(db_session, written[1].id)
-    assert freezing.not_in_word(db_session, facts) == []
+    facts = queries.load_minutes(db_session, written[1].id)
+    assert freezing.list_texts_missing_from_word(db_session, facts) == []
 
 
 def test_text_that_the_signed_document_would_lack_is_asked_about(db_session, written, as_user):
@@ -50,13 +50,13 @@ def test_text_that_the_signed_document_would_lack_is_asked_about(db_session, wri
     page = office.get(f"{DAY}/las")
     background = next(
         one.background
-        for one in queries.minutes_whole(db_session, meeting.id).paragraphs
+        for one in queries.load_minutes(db_session, meeting.id).paragraphs
         if one.background
     )
     assert "Text som saknas i Word-dokumentet" in page.words
     assert background.split("\n")[0][:60] in page.words
     with pytest.raises(DomainError, match=r"freeze\.left_out"):
-        freezing.freeze(db_session, actor=None, meeting=meeting)
+        freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
 
     read = {"version": page.value("version")}
     assert office.post(f"{DAY}/las", data=read).status_code == 422

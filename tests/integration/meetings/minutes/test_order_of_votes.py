@@ -10,7 +10,7 @@ from sqlalchemy import update
 from sqlalchemy.orm import Session
 
 from app.meetings.minutes.domain import options
-from app.meetings.minutes.domain.acts import acts, deliberation_data
+from app.meetings.minutes.domain.acts import build_deliberation_context, list_acts
 from app.meetings.minutes.domain.facts import ActKind, Option, PropositionFacts
 from app.meetings.minutes.domain.terms import Choice, MotionKind
 from app.meetings.minutes.models import Ballot
@@ -56,7 +56,9 @@ def order(made: SeedMeeting) -> list[str]:
     """Return short labels of the propositions and ballots in the editor's order."""
     place = made.facts.paragraph(made.paragraph(AT)).place  # type: ignore[union-attr]
     shown = [
-        act for act in acts(made.facts, place) if act.part in {ActKind.PROPOSITION, ActKind.BALLOT}
+        act
+        for act in list_acts(made.facts, place)
+        if act.part in {ActKind.PROPOSITION, ActKind.BALLOT}
     ]
     return [_which(act.word, act.text) for act in shown]
 
@@ -69,7 +71,7 @@ def printed(made: SeedMeeting) -> tuple[Sequence[str], list[dict[str, Any]]]:
     """Return the propositions and ballots as pages and documents receive them."""
     one = made.facts.paragraph(made.paragraph(AT))
     assert one is not None
-    data = deliberation_data(made.facts, one)
+    data = build_deliberation_context(made.facts, one)
     return data["propositionsordning"], data["omrostningar"]
 
 

@@ -265,7 +265,7 @@ def test_the_ruling_on_an_application_is_pointed_to_its_paragraph(db_session, wo
 
 
 def test_nothing_of_it_can_be_done_once_the_minutes_are_frozen(db_session, world, meeting, office):
-    freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
     place = about(db_session, meeting).place
     for page in ("utfall", "ajournering", "omedelbart", "val"):

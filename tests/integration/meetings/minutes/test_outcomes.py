@@ -93,7 +93,7 @@ def test_rule_f13_without_quorum_only_tabling_and_noting_are_taken(held):
 def test_a_matter_that_is_taken_off_says_so_and_freezes_without_a_decision(held):
     held.do(outcomes.set_outcome, outcome=Outcome.WITHDRAWN)
     assert held.about("Förlängning").clauses == ()
-    version = freezing.freeze(held.session, actor=held.actor, meeting=held.meeting)
+    version = freezing.freeze_minutes(held.session, actor=held.actor, meeting=held.meeting)
     frozen = next(
         row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"]
     )
@@ -104,7 +104,7 @@ def test_a_matter_that_is_taken_off_says_so_and_freezes_without_a_decision(held)
 def test_what_was_tabled_waits_for_a_meeting_once_when_the_minutes_are_attested(held):
     held.do(outcomes.set_outcome, outcome=Outcome.TABLED, until=NEXT)
     held.do(outcomes.set_outcome, "Förstudie", outcome=Outcome.NOTED)
-    freezing.freeze(held.session, actor=held.actor, meeting=held.meeting)
+    freezing.freeze_minutes(held.session, actor=held.actor, meeting=held.meeting)
     assert waiting(held.session) == []
     held.attested()
 
@@ -206,7 +206,7 @@ def test_closed_doors_are_told_first_of_all(held):
     for closed in (True, True):
         held.do(outcomes.set_closed_doors, closed=closed)
     assert held.row().behind_closed_doors
-    version = freezing.freeze(held.session, actor=held.actor, meeting=held.meeting)
+    version = freezing.freeze_minutes(held.session, actor=held.actor, meeting=held.meeting)
     frozen = next(
         row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"]
     )
@@ -227,7 +227,7 @@ def test_an_adjournment_is_told_at_its_paragraph_and_can_be_taken_out(held):
     assert [(b.starts_at, b.place) for b in held.facts.breaks] == [
         (time(11, 30), held.about("Förlängning").place)
     ]
-    version = freezing.freeze(held.session, actor=held.actor, meeting=held.meeting)
+    version = freezing.freeze_minutes(held.session, actor=held.actor, meeting=held.meeting)
     frozen = next(
         row for row in version.file_version.data["paragrafer"] if "Förlängning" in row["rubrik"]
     )
@@ -236,7 +236,7 @@ def test_an_adjournment_is_told_at_its_paragraph_and_can_be_taken_out(held):
         remove_adjournment(
             held.session, actor=held.actor, meeting=held.meeting, adjournment_id=made.id
         )
-    services.unlock(held.session, actor=held.actor, meeting=held.meeting, reason="Fel tid")
+    services.unlock_minutes(held.session, actor=held.actor, meeting=held.meeting, reason="Fel tid")
     remove_adjournment(held.session, actor=held.actor, meeting=held.meeting, adjournment_id=made.id)
     assert held.facts.breaks == ()
 

@@ -97,7 +97,7 @@ def test_one_press_finishes_the_paragraphs_that_it_lists_and_no_others(office, o
 def test_other_questions_are_closed_with_a_sentence(office, opened, db_session):
     facts = opened.facts
     last = facts.paragraphs[-1]
-    row = queries.paragraph(db_session, last.id)
+    row = queries.get_paragraph(db_session, last.id)
     row.standing, row.background, row.notes = StandingPart.OTHER_QUESTIONS, "", ""
     db_session.commit()
     assert find_shortcut(opened.facts, opened.facts.by_id(last.id)) is Shortcut.NO_QUESTIONS

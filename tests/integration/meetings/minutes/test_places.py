@@ -10,7 +10,7 @@ import pytest
 from sqlalchemy import update
 
 from app.meetings.minutes import queries
-from app.meetings.minutes.domain.terms import MendedAt, Problem, Weight
+from app.meetings.minutes.domain.terms import FixLocation, Problem, Severity
 from app.meetings.minutes.models import Attendance, Minutes
 from app.meetings.minutes.routes import problems
 from app.meetings.minutes.services import freezing, session, writing
@@ -36,7 +36,7 @@ def problem(place, code="freeze.other", **values):
     return Problem(code, 1, "Något saknas.", place, **values)
 
 
-@pytest.mark.parametrize("place", list(MendedAt))
+@pytest.mark.parametrize("place", list(FixLocation))
 def test_rule_k6_every_place_has_a_page_where_something_takes_focus(
     app, db_session, world, as_user, place
 ):
@@ -44,7 +44,7 @@ def test_rule_k6_every_place_has_a_page_where_something_takes_focus(
     session.open_meeting(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
     with app.test_request_context():
-        address, _, anchor = problems.place_of(cycle.HELD, problem(place)).partition("#")
+        address, _, anchor = problems.build_fix_url(cycle.HELD, problem(place)).partition("#")
 
     page = as_user(world.director).get(address)
 
@@ -70,10 +70,10 @@ def test_rule_k6_what_concerns_one_person_leads_to_that_person(app, db_session, 
     db_session.commit()
     office = as_user(world.director)
 
-    for place in (MendedAt.ATTENDANCE, MendedAt.DISTANCE):
+    for place in (FixLocation.ATTENDANCE, FixLocation.DISTANCE):
         with app.test_request_context():
             found = problem(place, attendee_id=attester)
-            address, _, anchor = problems.place_of(meeting.held_on, found).partition("#")
+            address, _, anchor = problems.build_fix_url(meeting.held_on, found).partition("#")
         page = office.get(address)
         assert anchor == f"person-{attester}"
         assert takes_focus(page, anchor)
@@ -133,13 +133,15 @@ def test_rule_k6_the_editor_and_the_freezing_page_lead_to_every_place(
     app, db_session, world, as_user
 ):
     meeting = spoiled(db_session, world)
-    found = freezing.missing(db_session, queries.minutes_whole(db_session, meeting.id))
+    found = freezing.list_freezing_problems(
+        db_session, queries.load_minutes(db_session, meeting.id)
+    )
     with app.test_request_context():
-        links = {problems.place_of(meeting.held_on, one) for one in found}
+        links = {problems.build_fix_url(meeting.held_on, one) for one in found}
     db_session.commit()
     office = as_user(world.director)
 
-    assert {one.weight for one in found} == set(Weight)
+    assert {one.weight for one in found} == set(Severity)
     assert len(links) >= 3
     for path in (f"{DAY}/protokoll/skriv?oppen=1", f"{DAY}/las"):
         page = office.get(path)

@@ -89,7 +89,7 @@ def test_the_same_question_in_other_letters_is_one(office: HtmlClient, opened: S
     away = {"kind": "absent", "from_paragraph": opened.paragraph(64), "question": WAY.upper()}
     office.post(address, data=away)
     opened.session.expire_all()
-    assert opened.facts.table.asked(AT) == ("", WAY)
+    assert opened.facts.table.questions_at(AT) == ("", WAY)
 
 
 def test_a_ballot_on_the_question_is_held_among_those_who_take_part_in_it(

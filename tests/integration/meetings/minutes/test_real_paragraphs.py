@@ -138,7 +138,9 @@ class Secretary:
         facts = cycle.facts(self.session, self.meeting)
         place = self.paragraph.place
         return [
-            each.code for each in freezing.missing(self.session, facts) if each.position == place
+            each.code
+            for each in freezing.list_freezing_problems(self.session, facts)
+            if each.position == place
         ]
 
     def lock(self):
@@ -147,7 +149,7 @@ class Secretary:
         cycle.close(self.session, self.world, self.meeting)
         answer = self.browser.post(f"{DAY}/las", data=self.browser.get(f"{DAY}/las").form())
         assert answer.status_code == 303, answer.words
-        assert queries.current_version(self.session, self.meeting.id)
+        assert queries.find_current_version(self.session, self.meeting.id)
         document = docx.Document(BytesIO(self.browser.get(f"{DAY}/protokoll.docx").data))
         text = "\n".join(each.text for each in document.paragraphs).replace("\xa0", " ")
         section = text.rpartition(HEADING)[2].partition(f"§ {self.paragraph.number + 1}")[0]
@@ -365,7 +367,7 @@ def test_a_paragraph_attested_at_once_is_not_locked_while_it_goes_against_its_vo
     browser, address = secretary.browser, f"{DAY}/paragraf/{secretary.paragraph.number}/omedelbar"
     facts = cycle.facts(secretary.session, secretary.meeting)
 
-    problems = freezing.missing_immediately(secretary.session, facts, secretary.paragraph)
+    problems = freezing.list_immediate_problems(secretary.session, facts, secretary.paragraph)
 
     assert [problem.code for problem in problems] == ["freeze.outcome_against"]
     assert problems[0].sentence in browser.get(address).words

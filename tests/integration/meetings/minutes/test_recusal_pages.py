@@ -12,7 +12,7 @@ from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.roster import recusal_sentences
 from app.meetings.minutes.domain.terms import ChangeKind, RecusalGround, Ruling
-from app.meetings.minutes.routes.outcomes import recusal_panel
+from app.meetings.minutes.routes.outcomes import build_recusal_panel
 from tests.factories.minutes import SeedMeeting, add_change, mark_present
 from tests.support.html_client import HtmlClient
 
@@ -214,7 +214,7 @@ def test_rule_k13_a_suggestion_from_the_case_fills_the_form_with_one_click(
         RecusalHint(0, "Tove Nyström", "skriver på ansökan"),
     ]
     with app.test_request_context():
-        known, stranger = recusal_panel(facts, 8, hints)
+        known, stranger = build_recusal_panel(facts, 8, hints)
     assert known["href"] == (
         f"{PAGE}?person={goran.id}&paragraf={facts.at(8).id}&grund=arbetar+hos+s%C3%B6kanden"
     )
@@ -222,7 +222,7 @@ def test_rule_k13_a_suggestion_from_the_case_fills_the_form_with_one_click(
     assert stranger["href"] == ""
     add_change(opened, "goran", ChangeKind.RECUSED, 64, last=64)
     with app.test_request_context():
-        noted, _ = recusal_panel(opened.facts, 8, hints)
+        noted, _ = build_recusal_panel(opened.facts, 8, hints)
     assert (noted["state"], noted["link"]) == ("Jäv", "Ändra")
 
 

@@ -42,7 +42,7 @@ def member(new_client: Any, sign_in: Any, opened: SeedMeeting) -> HtmlClient:
 
 def at(opened: SeedMeeting, number: int) -> None:
     """Make a § the meeting's current one."""
-    access.go_to(
+    access.set_current_paragraph(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,
@@ -78,7 +78,7 @@ def test_the_room_stays_at_a_paragraph_with_the_time_when_it_came_there(
 
 def test_the_room_goes_to_no_paragraph_of_another_meeting(opened: SeedMeeting) -> None:
     with pytest.raises(NotFound):
-        access.go_to(
+        access.set_current_paragraph(
             opened.session, actor=opened.actor, meeting=opened.meeting, paragraph_id=999_999
         )
 
@@ -86,7 +86,9 @@ def test_the_room_goes_to_no_paragraph_of_another_meeting(opened: SeedMeeting) -
 def test_the_room_does_not_move_before_the_meeting_is_opened(db_session: Session) -> None:
     made = seed_minutes_summoned(db_session)
     with pytest.raises(DomainError) as refused:
-        access.go_to(db_session, actor=made.actor, meeting=made.meeting, paragraph_id=1)
+        access.set_current_paragraph(
+            db_session, actor=made.actor, meeting=made.meeting, paragraph_id=1
+        )
     assert refused.value.code == "minutes.not_open"
 
 
@@ -312,11 +314,11 @@ def test_meeting_mode_goes_on_while_the_minutes_are_drafted_until_they_are_froze
     made = seed_minutes_closed(db_session)
     sign_in(client, made.user("helena"))
     assert "Protokoll skrivs" in client.get(PAGE).words
-    freezing.freeze(
+    freezing.freeze_minutes(
         db_session,
         actor=made.actor,
         meeting=made.meeting,
-        version=freezing.fingerprint(db_session, made.facts),
+        version=freezing.compute_fingerprint(db_session, made.facts),
     )
     assert client.get(PAGE).location.endswith("/justering")
 

@@ -19,9 +19,9 @@ from app.meetings.agenda.models import WaitingMatter
 from app.meetings.agenda.queries import agenda as item_queries
 from app.meetings.agenda.services import agenda, restoring, waiting
 from app.meetings.minutes import exchange, queries
-from app.meetings.minutes.documents import minutes_context
+from app.meetings.minutes.documents import build_minutes_context
 from app.meetings.minutes.domain.terms import Outcome
-from app.meetings.minutes.queries.frozen import versions
+from app.meetings.minutes.queries.frozen import list_versions
 from app.meetings.minutes.services import outcomes, writing
 from app.meetings.minutes.services.session import open_meeting
 from tests.factories import cycle
@@ -43,8 +43,8 @@ OLD_READING = [
 
 def read(session, meeting) -> list[list[dict]]:
     """Return the backgrounds of the minutes as they are laid out now."""
-    facts = queries.minutes_whole(session, meeting.id)
-    context = minutes_context(facts, organisation.get_association(session))
+    facts = queries.load_minutes(session, meeting.id)
+    context = build_minutes_context(facts, organisation.get_association(session))
     return [one["bakgrund"] for one in context["paragrafer"]]
 
 
@@ -76,7 +76,7 @@ def store_before(held):
 
 def test_a_table_on_the_agenda_is_one_in_the_minutes(db_session, world):
     meeting, actor = cycle.summoned(db_session, world), cycle.office(world)
-    item = item_queries.items(db_session, meeting.id)[0]
+    item = item_queries.list_item_entities(db_session, meeting.id)[0]
     item.background, item.marked_up = TABLE, True
     open_meeting(db_session, actor=actor, meeting=meeting)
 
@@ -117,13 +117,17 @@ def test_what_is_tabled_is_read_alike_at_the_next_meeting(held, before):
         place="Norrsele",
     )
     [matter] = held.session.scalars(select(WaitingMatter))
-    item = waiting.take_up(held.session, actor=held.actor, meeting=coming, waiting_id=matter.id)
+    item = waiting.take_up_matter(
+        held.session, actor=held.actor, meeting=coming, waiting_id=matter.id
+    )
     copy = waiting.copy_item(held.session, actor=held.actor, meeting=coming, item_id=item.id)
     agenda.remove_item(held.session, actor=held.actor, meeting=coming, item_id=item.id)
-    [entry] = item_queries.removed(held.session, coming.id)
-    restoring.put_back(held.session, actor=held.actor, meeting=coming, entry_id=entry.id)
+    [entry] = item_queries.list_removal_entries(held.session, coming.id)
+    restoring.restore_removed(held.session, actor=held.actor, meeting=coming, entry_id=entry.id)
 
-    rows = [row for row in item_queries.agenda(held.session, coming.id) if row.background == OLD]
+    rows = [
+        row for row in item_queries.load_agenda(held.session, coming.id) if row.background == OLD
+    ]
     assert copy.id in {row.id for row in rows}
     assert [row.blocks for row in rows] == [reading, reading]
 
@@ -144,17 +148,17 @@ def test_the_minutes_that_release_1_froze_are_read_as_it_read_them(app, held, sh
     )
     session.flush()
     meeting = exchange.import_meeting(session, actor=None, content=json.dumps(document).encode())
-    [version] = versions(session, meeting.id)
+    [version] = list_versions(session, meeting.id)
     frozen = [one["bakgrund"] for one in version.file_version.data["paragrafer"]]
 
-    now = queries.minutes_whole(session, meeting.id).paragraphs
+    now = queries.load_minutes(session, meeting.id).paragraphs
     blocks = [parse_prose(one.background) for one in now]
     assert blocks == [OLD_READING, *frozen[1:]]
 
 
 def notes_of(held):
-    facts = queries.minutes_whole(held.session, held.meeting.id)
-    context = minutes_context(facts, organisation.get_association(held.session))
+    facts = queries.load_minutes(held.session, held.meeting.id)
+    context = build_minutes_context(facts, organisation.get_association(held.session))
     return context["paragrafer"][held.about("Förlängning").place - 1]["anteckningar"]
 
 
@@ -200,10 +204,10 @@ def test_blocks_follow_the_paragraph_into_the_file_and_must_fit_its_words(held):
     document = json.loads(exchange.export_meeting(held.session, held.meeting.held_on))
     paragraph = document["paragraphs"][held.about("Förlängning").place - 1]
     assert paragraph["background_blocks"] == paragraph["notes_blocks"] == {"blocks": LETTERS}
-    assert list(exchange._running_texts(document)) == []
+    assert list(exchange._check_rich_texts(document)) == []
 
     paragraph["background"], paragraph["notes_blocks"] = "Andra ord", {"blocks": [5]}
-    assert len(list(exchange._running_texts(document))) == 2
+    assert len(list(exchange._check_rich_texts(document))) == 2
 
 
 def test_blocks_follow_an_item_that_is_copied_or_put_back(db_session, world):
@@ -212,10 +216,10 @@ def test_blocks_follow_an_item_that_is_copied_or_put_back(db_session, world):
     item = agenda.add_item(db_session, **at, heading="Lokal", background=WRITTEN)
     waiting.copy_item(db_session, **at, item_id=item.id)
     agenda.remove_item(db_session, **at, item_id=item.id)
-    [entry] = item_queries.removed(db_session, meeting.id)
-    restoring.put_back(db_session, **at, entry_id=entry.id)
+    [entry] = item_queries.list_removal_entries(db_session, meeting.id)
+    restoring.restore_removed(db_session, **at, entry_id=entry.id)
 
-    rows = item_queries.agenda(db_session, meeting.id)
+    rows = item_queries.load_agenda(db_session, meeting.id)
     assert [row.blocks for row in rows if row.heading == "Lokal"] == [LETTERS, LETTERS]
     open_meeting(db_session, **at)
     assert read(db_session, meeting).count(LETTERS) == 2

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.devtools import seed_minutes as seed
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.minutes.domain.roster import roster, roster_at
+from app.meetings.minutes.domain.roster import build_roster, build_roster_at
 from app.meetings.minutes.domain.sentences import presence_sentences
 from tests.factories.minutes import seed_minutes_closed
 
@@ -47,7 +47,7 @@ def test_paragraphs_57_to_70_hold_the_decisions_annexes_and_closing_time_of_the_
 
 def test_the_front_page_names_the_right_people_at_the_right_paragraphs(db_session: Session) -> None:
     facts = seed_minutes_closed(db_session).facts
-    lists = roster(facts)
+    lists = build_roster(facts)
     assert [(e.name, e.role, e.spans, e.replaces) for e in lists.deciding] == [
         ("Ingrid Sandahl", "ordförande", "", ()),
         ("Östen Forsmark", "vice ordförande", "§§ 61–70", ()),
@@ -75,7 +75,7 @@ def test_quorum_follows_who_is_there_at_each_paragraph(db_session: Session) -> N
 
 def test_an_extract_of_one_paragraph_names_only_who_was_there(db_session: Session) -> None:
     facts = seed_minutes_closed(db_session).facts
-    lists = roster_at(facts, 7)
+    lists = build_roster_at(facts, 7)
     assert [e.name for e in lists.others] == [
         "Helena Rosvall",
         "Jonas Ekberg",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date
 
 from app.kernel.core.actor import Role
-from app.meetings.minutes.routes.panel import minutes_tasks
+from app.meetings.minutes.routes.panel import list_minutes_tasks
 from tests.factories import cycle
 
 
@@ -15,7 +15,7 @@ def test_minutes_that_are_being_written_wait_for_the_office_alone(db_session, wo
 
     def asked(actor):
         with app.test_request_context():
-            return minutes_tasks(db_session, actor, cycle.HELD)
+            return list_minutes_tasks(db_session, actor, cycle.HELD)
 
     (task,) = asked(cycle.office(world))
     assert task.text == "Skriv klart protokollet från den 18 november 2016"
@@ -30,7 +30,7 @@ def test_rule_k7_the_office_is_reminded_from_day_ten(db_session, world, as_user,
 
     def asked(day, *, others=False):
         with app.test_request_context():
-            tasks = minutes_tasks(db_session, office, day)
+            tasks = list_minutes_tasks(db_session, office, day)
         return [task.text for task in tasks if task.others is others]
 
     assert asked(date(2016, 11, 27)) == ["Justera protokollet från den 18 november 2016"]

@@ -35,7 +35,7 @@ def test_text_that_was_refused_is_asked_about_before_the_minutes_are_locked(
     assert "har skrivit text som inte är sparad" in page.words
     assert TYPED in page.words
     with pytest.raises(DomainError, match=r"freeze\.unsaved"):
-        freezing.freeze(db_session, actor=None, meeting=written)
+        freezing.freeze_minutes(db_session, actor=None, meeting=written)
     read = {"version": page.value("version")}
     refused = office.post(f"{DAY}/las", data=read)
     assert (refused.status_code, "Fråga först" in refused.words) == (422, True)
@@ -47,11 +47,11 @@ def test_text_that_was_refused_is_asked_about_before_the_minutes_are_locked(
 def test_what_is_saved_after_all_is_no_longer_asked_about(db_session, world, written, as_user):
     office = as_user(world.director)
     write(office, heading="")
-    assert len(queries.unsaved(db_session, written.id)) == 1
+    assert len(queries.list_unsaved_texts(db_session, written.id)) == 1
 
     assert write(office).status_code == 303
 
-    assert queries.unsaved(db_session, written.id) == []
+    assert queries.list_unsaved_texts(db_session, written.id) == []
 
 
 def test_what_meeting_mode_could_not_save_is_asked_about_too(db_session, world, written, as_user):
@@ -62,10 +62,10 @@ def test_what_meeting_mode_could_not_save_is_asked_about_too(db_session, world, 
     refused = {**sheet, "heading": "", "kind": "", "background": TYPED}
     office.post(f"{DAY}/motet", data=refused, headers=as_a_script)
 
-    (one,) = queries.unsaved(db_session, written.id)
+    (one,) = queries.list_unsaved_texts(db_session, written.id)
     assert TYPED in one.text
     office.post(f"{DAY}/motet", data=office.get(f"{DAY}/motet").form(f"{DAY}/motet"))
-    assert queries.unsaved(db_session, written.id) == []
+    assert queries.list_unsaved_texts(db_session, written.id) == []
 
 
 def test_text_that_comes_when_the_minutes_are_locked_is_kept_and_shown(
@@ -73,14 +73,14 @@ def test_text_that_comes_when_the_minutes_are_locked_is_kept_and_shown(
 ):
     office = as_user(world.director)
     page = office.get(f"{DAY}/protokoll/skriv?oppen=2")
-    freezing.freeze(db_session, actor=None, meeting=written)
+    freezing.freeze_minutes(db_session, actor=None, meeting=written)
 
     late = office.post(f"{DAY}/protokoll/skriv/2", data={**page.form(), "background": TYPED})
 
     assert late.status_code == 422
     shown = office.get(f"{DAY}/justering")
     assert TYPED in shown.words
-    (one,) = queries.unsaved(db_session, written.id)
+    (one,) = queries.list_unsaved_texts(db_session, written.id)
     office.post(f"{DAY}/osparat/{one.id}")
     assert TYPED not in office.get(f"{DAY}/justering").words
 
@@ -90,11 +90,11 @@ def test_nothing_is_kept_of_an_empty_text_and_only_the_chosen_one_is_dismissed(
 ):
     actor = cycle.office(world)
     for one, text in zip(
-        queries.paragraphs_of(db_session, written.id), ("A", " ", "B"), strict=False
+        queries.list_paragraphs(db_session, written.id), ("A", " ", "B"), strict=False
     ):
-        writing.keep_unsaved(db_session, actor=actor, paragraph_id=one.id, text=text)
-    _, second = queries.unsaved(db_session, written.id)
+        writing.store_unsaved_text(db_session, actor=actor, paragraph_id=one.id, text=text)
+    _, second = queries.list_unsaved_texts(db_session, written.id)
 
-    writing.dismiss(db_session, actor=actor, meeting=written, unsaved_id=second.id)
+    writing.dismiss_unsaved_text(db_session, actor=actor, meeting=written, unsaved_id=second.id)
 
-    assert [one.text for one in queries.unsaved(db_session, written.id)] == ["A"]
+    assert [one.text for one in queries.list_unsaved_texts(db_session, written.id)] == ["A"]

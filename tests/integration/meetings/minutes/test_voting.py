@@ -229,7 +229,7 @@ def test_the_frozen_minutes_and_an_extract_say_how_it_was_decided(db_session: Se
     everybody = tuple((key, YES) for key in serving)
     fact = BallotFacts(0, votes=everybody, **SIDES)
     call(made, deliberating.save_ballot, number, ballot=fact)
-    version = freezing.freeze(db_session, actor=made.actor, meeting=made.meeting)
+    version = freezing.freeze_minutes(db_session, actor=made.actor, meeting=made.meeting)
     frozen = version.file_version.data or {}  # what the document and every extract are made from
     (one,) = [row for row in frozen["paragrafer"] if row["tal"] == number]
     (told,) = one["omrostningar"]

@@ -38,7 +38,7 @@ def member(new_client: Any, sign_in: Any, opened: SeedMeeting) -> HtmlClient:
 
 def at(opened: SeedMeeting, number: int) -> None:
     """Make a § the meeting's current one."""
-    access.go_to(
+    access.set_current_paragraph(
         opened.session,
         actor=opened.actor,
         meeting=opened.meeting,

@@ -183,7 +183,9 @@ def test_additions_need_an_agenda_and_something_added(db_session: Session) -> No
     open_meeting(db_session, actor=made.actor, meeting=made.meeting)
 
     def name() -> None:
-        writing.name_additions(db_session, actor=made.actor, meeting=made.meeting)
+        writing.write_additions_to_agenda_decision(
+            db_session, actor=made.actor, meeting=made.meeting
+        )
 
     with pytest.raises(DomainError, match=r"minutes\.no_additions"):
         name()
@@ -229,7 +231,7 @@ def test_a_paragraph_that_was_never_on_the_agenda_is_put_back_without_an_item(
     writing.remove_paragraph(session, paragraph_id=made.id, **about)
     [removed] = audit_log.list_entries(session, opened.meeting, limit=1)
 
-    writing.put_back_paragraph(session, opened.actor, opened.meeting, removed)
+    writing.restore_paragraph(session, opened.actor, opened.meeting, removed)
 
     last = opened.facts.paragraphs[-1]
     assert (last.heading, last.agenda_item_id) == ("Lokalen", None)

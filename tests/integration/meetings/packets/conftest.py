@@ -27,7 +27,7 @@ def add(db_session, director, meeting):
             db_session,
             actor=director,
             meeting=meeting,
-            item_id=agenda.items(db_session, meeting.id)[0].id,
+            item_id=agenda.list_item_entities(db_session, meeting.id)[0].id,
             filename=filename,
             content=content or drawn(f"Innehållet i {filename}"),
         )

@@ -34,13 +34,13 @@ def test_an_office_file_becomes_pdf_once_when_its_summons_is_sent(db_session, cl
             content=content,
         )
     db_session.commit()
-    making.copy_next()
+    making.convert_next_annex()
     assert made(db_session) == 0, "nobody has been sent it yet"
 
     make.send_summons(db_session, world, meeting)
     db_session.commit()
     for _ in range(2):
-        making.copy_next()
+        making.convert_next_annex()
         assert made(db_session) == 1
 
 
@@ -61,7 +61,7 @@ def test_a_file_that_cannot_become_pdf_is_told_of_once(db_session, clock, monkey
     monkeypatch.setenv("PATH", "")  # a machine without LibreOffice
 
     for _ in range(2):
-        making.copy_next()
+        making.convert_next_annex()
 
     assert made(db_session) == 0
     assert caplog.text.count("En bilaga kan inte visas") == 1

@@ -40,7 +40,7 @@ def texts(packet: Packet) -> list[str]:
 
 def made(db_session, packet: Packet) -> Packet:
     db_session.commit()
-    assert making.make_next()
+    assert making.build_next_packet()
     db_session.expire_all()
     return packet
 
@@ -77,7 +77,7 @@ def test_the_whole_packet_is_one_pdf(db_session, world, director, meeting, add):
     add("Siffror.csv", "År;Antal\n2016;12\n".encode())
     make.send_summons(db_session, world, meeting)
 
-    packet = made(db_session, services.ask(db_session, actor=director, meeting=meeting))
+    packet = made(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
 
     assert (packet.state, packet.done_papers, packet.total_papers) == (JobState.DONE, 5, 5)
     assert (packet.tries, packet.left_out, packet.of_draft) == (1, 0, False)
@@ -105,7 +105,7 @@ def test_annexes_look_as_in_their_own_files(db_session, director, meeting, add):
     add("Blankett.pdf", form(undrawn=True))
     add("Karta.pdf", layered(layer("Karta", "Gata") + layer("Namn", "Boende")))
 
-    packet = made(db_session, services.ask(db_session, actor=director, meeting=meeting))
+    packet = made(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
 
     *_, filled_in, map_of_streets = texts(packet)
     assert "Åsa Öberg" in filled_in
@@ -121,7 +121,7 @@ def test_what_cannot_be_shown_gets_a_page_that_says_where_it_is(
     add("Trasig.docx", broken_word())
     add("Trasig.png", b"\x89PNG\r\n\x1a\n" + b"x" * 40)
 
-    packet = made(db_session, services.ask(db_session, actor=director, meeting=meeting))
+    packet = made(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
 
     assert (packet.state, packet.left_out, packet.of_draft) == (JobState.DONE, 4, True)
     front, _, broken, closed, odd, image = texts(packet)
@@ -142,16 +142,16 @@ def test_a_kind_that_is_not_known_and_a_file_that_is_gone_are_told(
 ):
     add("Ansökan.pdf")
     add("Annan.pdf")
-    first, second = services.contents_of(db_session, meeting).papers
+    first, second = services.build_contents(db_session, meeting).papers
     shutil.rmtree(app.extensions["settings"].storage_dir / first.sha256[:2])
     from dataclasses import replace
     from pathlib import Path
     from tempfile import TemporaryDirectory
 
     with TemporaryDirectory() as folder:
-        gone = making.part_of(first, meeting.held_on, Path(folder))
+        gone = making.convert_paper(first, meeting.held_on, Path(folder))
         odd = replace(second, media_type="application/x-okand")
-        unknown = making.part_of(odd, meeting.held_on, Path(folder))
+        unknown = making.convert_paper(odd, meeting.held_on, Path(folder))
         words = [pypdf.PdfReader(part.path).pages[0].extract_text() for part in (gone, unknown)]
 
     assert gone.left_out
@@ -163,7 +163,7 @@ def test_a_kind_that_is_not_known_and_a_file_that_is_gone_are_told(
 def test_progress_is_stored_as_it_goes(db_session, director, meeting, add, monkeypatch):
     for number in range(3):
         add(f"Bilaga {number}.pdf")
-    seen, part_of = [], making.part_of
+    seen, part_of = [], making.convert_paper
 
     def watched(*args):
         with db.new_session(read_only=True) as other:
@@ -171,8 +171,8 @@ def test_progress_is_stored_as_it_goes(db_session, director, meeting, add, monke
             seen.append((packet.state, packet.done_papers, packet.total_papers))
         return part_of(*args)
 
-    monkeypatch.setattr(making, "part_of", watched)
-    made(db_session, services.ask(db_session, actor=director, meeting=meeting))
+    monkeypatch.setattr(making, "convert_paper", watched)
+    made(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
 
     assert seen == [(JobState.RUNNING, done, 4) for done in (1, 2, 3)]
 
@@ -181,11 +181,11 @@ def test_an_office_file_is_made_once_and_kept_for_the_next_packet(
     db_session, director, meeting, add, monkeypatch
 ):
     add("Tjänsteskrivelse.docx", word("Skrivet i Word"))
-    first = made(db_session, services.ask(db_session, actor=director, meeting=meeting))
+    first = made(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
     assert db_session.scalar(select(func.count()).select_from(PdfCopy)) == 2
 
     monkeypatch.setenv("PATH", "/finns/inte")
-    second = made(db_session, services.ask(db_session, actor=director, meeting=meeting))
+    second = made(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
 
     assert second.state is JobState.DONE
     assert texts(first) == texts(second)
@@ -195,7 +195,7 @@ def test_an_office_file_is_made_once_and_kept_for_the_next_packet(
 def test_two_who_make_the_same_copy_at_once_keep_one(db_session, app):
     first = get_storage().put(b"first")
     for content in (b"first", b"first", b"second"):
-        making._keep("a" * 64, get_storage().put(content))
+        making._store_pdf_copy("a" * 64, get_storage().put(content))
     cleanup.run_pending_cleanups()
 
     assert get_storage().list_names() == [first]
@@ -208,7 +208,9 @@ def test_without_libreoffice_it_waits_until_that_is_there(
     add("Tjänsteskrivelse.docx", word("Skrivet i Word"))
     with monkeypatch.context() as without:
         without.setenv("PATH", "/finns/inte")
-        packet = made(db_session, services.ask(db_session, actor=director, meeting=meeting))
+        packet = made(
+            db_session, services.request_packet(db_session, actor=director, meeting=meeting)
+        )
     assert packet.state is JobState.QUEUED
     assert "LibreOffice inte är installerat" in packet.trouble
 
@@ -220,7 +222,7 @@ def test_an_annex_in_word_needs_libreoffice_too(
     db_session, world, director, meeting, add, monkeypatch
 ):
     make.send_summons(db_session, world, meeting)
-    made(db_session, services.ask(db_session, actor=director, meeting=meeting))
+    made(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
     add("Tjänsteskrivelse.docx", word("Skrivet i Word"))
     sent = make.send_summons(db_session, world, meeting).file_version
     db_session.add(
@@ -228,25 +230,25 @@ def test_an_annex_in_word_needs_libreoffice_too(
     )
     monkeypatch.setenv("PATH", "/finns/inte")
 
-    packet = made(db_session, services.ask(db_session, actor=director, meeting=meeting))
+    packet = made(db_session, services.request_packet(db_session, actor=director, meeting=meeting))
 
     assert packet.state is JobState.QUEUED
 
 
 def test_one_that_is_under_way_is_not_asked_for_twice(db_session, director, meeting, add):
-    first = services.ask(db_session, actor=director, meeting=meeting)
+    first = services.request_packet(db_session, actor=director, meeting=meeting)
 
-    assert services.ask(db_session, actor=director, meeting=meeting) is first
+    assert services.request_packet(db_session, actor=director, meeting=meeting) is first
 
 
 def test_a_killed_worker_is_followed_by_another(db_session, director, meeting, add, clock):
-    packet = services.ask(db_session, actor=director, meeting=meeting)
+    packet = services.request_packet(db_session, actor=director, meeting=meeting)
     db_session.commit()
     assert making.packets.claim_next()
-    assert not making.make_next()
+    assert not making.build_next_packet()
 
     clock.move(seconds=LEASE_DURATION.total_seconds() + 1)
-    assert making.make_next()
+    assert making.build_next_packet()
 
     db_session.expire_all()
     assert (packet.state, packet.tries) == (JobState.DONE, 2)
@@ -255,23 +257,23 @@ def test_a_killed_worker_is_followed_by_another(db_session, director, meeting, a
 def test_what_fails_is_tried_again_and_given_up_in_the_end(
     db_session, director, meeting, add, clock, monkeypatch
 ):
-    packet = services.ask(db_session, actor=director, meeting=meeting)
+    packet = services.request_packet(db_session, actor=director, meeting=meeting)
     db_session.commit()
 
     def broken(*_args, **_options):
         raise RuntimeError("trasig")
 
-    monkeypatch.setattr(making, "contents_of", broken)
+    monkeypatch.setattr(making, "build_contents", broken)
     for number in range(MAX_ATTEMPTS):
-        assert making.make_next(), number
-        assert not making.make_next()
+        assert making.build_next_packet(), number
+        assert not making.build_next_packet()
         clock.move(seconds=RETRY_DELAY.total_seconds() + 1)
 
     db_session.expire_all()
     assert packet.state is JobState.FAILED
     assert "avbröts flera gånger" in packet.failed_because
     db_session.commit()
-    assert not making.make_next()
+    assert not making.build_next_packet()
 
 
 def test_annexes_without_an_item_come_last(db_session, director, meeting, add):
@@ -281,13 +283,13 @@ def test_annexes_without_an_item_come_last(db_session, director, meeting, add):
         filename="Lös.pdf", content=drawn("Lös"),
     )  # fmt: skip
 
-    chapters = services.contents_of(db_session, meeting).chapters
+    chapters = services.build_contents(db_session, meeting).chapters
 
     assert (chapters[-1].name, chapters[-1].papers[0].title) == ("Bilagor utan ärende", "Lös")
 
 
 def test_the_worker_does_it_in_its_round(app, db_session, director, meeting, add, tmp_path):
-    packet = services.ask(db_session, actor=director, meeting=meeting)
+    packet = services.request_packet(db_session, actor=director, meeting=meeting)
     db_session.commit()
 
     settings = app.extensions["settings"]
@@ -295,4 +297,7 @@ def test_the_worker_does_it_in_its_round(app, db_session, director, meeting, add
 
     db_session.expire_all()
     assert packet.state is JobState.DONE
-    assert queries.newest(db_session, meeting.id, drafts=False, states={JobState.DONE}) is None
+    assert (
+        queries.find_newest_packet(db_session, meeting.id, drafts=False, states={JobState.DONE})
+        is None
+    )

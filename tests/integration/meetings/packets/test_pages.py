@@ -12,7 +12,7 @@ from app.kernel.core.state_machine import JobState
 from app.meetings.agenda.services import agenda
 from app.meetings.packets import queries, services
 from app.meetings.packets.models import Packet
-from app.meetings.packets.services.making import make_next
+from app.meetings.packets.services.making import build_next_packet
 from tests.factories import meetings as make
 
 DAY = "/sammantraden/2017-02-24"
@@ -49,7 +49,7 @@ class TestMaking:
         assert member.get(f"{PACKET}.pdf").status_code == 404
 
         db_session.commit()
-        make_next()
+        build_next_packet()
         page = office.get(PACKET)
         assert "Paketet är klart" in page.words
         assert "gammalt" not in page.words
@@ -72,9 +72,9 @@ class TestMaking:
         self, office, member, db_session, world, meeting, director, add
     ):
         add("Trasig.pdf", make.PDF)
-        services.ask(db_session, actor=director, meeting=meeting)
+        services.request_packet(db_session, actor=director, meeting=meeting)
         db_session.commit()
-        make_next()
+        build_next_packet()
 
         assert member.get(PACKET).status_code == 404
         words = office.get(PACKET).words
@@ -89,7 +89,7 @@ class TestMaking:
 def test_what_went_wrong_is_told_and_it_can_be_asked_for_again(
     office, db_session, director, meeting
 ):
-    packet = services.ask(db_session, actor=director, meeting=meeting)
+    packet = services.request_packet(db_session, actor=director, meeting=meeting)
     packet.state = JobState.FAILED
     packet.failed_because = "Något gick fel."
 
@@ -98,7 +98,7 @@ def test_what_went_wrong_is_told_and_it_can_be_asked_for_again(
     assert "Något gick fel." in page.words
     assert "Kunde inte skapas" in office.get(f"{DAY}/kallelse").words
     assert office.post(PACKET, data=page.form()).status_code == 303
-    assert queries.newest(db_session, meeting.id).state is JobState.QUEUED
+    assert queries.find_newest_packet(db_session, meeting.id).state is JobState.QUEUED
 
 
 def test_an_empty_agenda_makes_no_packet(office, db_session, director, meeting):

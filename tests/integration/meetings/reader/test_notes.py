@@ -25,7 +25,7 @@ JSON = {"Accept": "application/json"}
 
 @pytest.fixture
 def item(db_session, meeting):
-    return item_queries.agenda(db_session, meeting.id)[5]
+    return item_queries.load_agenda(db_session, meeting.id)[5]
 
 
 @pytest.fixture
@@ -149,7 +149,7 @@ def test_an_item_of_another_meeting_is_none_of_this_one(member, db_session, worl
     from datetime import date
 
     other = make.create_meeting(db_session, world, held_on=date(2017, 6, 2))
-    foreign = item_queries.agenda(db_session, other.id)[0]
+    foreign = item_queries.load_agenda(db_session, other.id)[0]
     for _ in range(2):  # sent again, as when the answer is lost
         save(member, f"{PAGE}/anteckning/{foreign.id}", "Fel dag")
 
@@ -172,7 +172,7 @@ def test_two_devices_that_begin_at_once_make_one_note(app, db_session, world, me
                         services.save_note(
                             own,
                             actor=actor,
-                            meeting=agenda_queries.meeting(own, meeting.id),
+                            meeting=agenda_queries.get_meeting(own, meeting.id),
                             item_id=item.id,
                             text=text,
                             version=0,
@@ -188,5 +188,5 @@ def test_two_devices_that_begin_at_once_make_one_note(app, db_session, world, me
         thread.join()
 
     (conflict,) = [one for one in answers if isinstance(one, EditConflict)]
-    (row,) = queries.notes(db_session, meeting_id=meeting.id, person_id=user.person_id)
+    (row,) = queries.list_notes(db_session, meeting_id=meeting.id, person_id=user.person_id)
     assert {row.text, conflict.fields[0][2]} == {"ett", "två"}

@@ -34,7 +34,7 @@ def add(db_session, director, meeting):
             db_session,
             actor=director,
             meeting=meeting,
-            item_id=agenda.agenda(db_session, meeting.id)[0].id,
+            item_id=agenda.load_agenda(db_session, meeting.id)[0].id,
             filename=filename,
             content=content,
             **values,
@@ -54,7 +54,7 @@ class TestWhatItHolds:
         page = member.get(PAGE)
 
         assert page.heading == "Handlingar till styrelsen fredag 24 februari 2017"
-        for item in agenda.agenda(db_session, meeting.id):
+        for item in agenda.load_agenda(db_session, meeting.id):
             assert f"{item.label}. {item.heading}" in page.words
             assert all(" ".join(clause.split()) in page.words for clause in item.clauses)
         links = [a.get("href") for a in page.tree.iter("a") if "data-paper" in a.attrib]
@@ -81,7 +81,7 @@ class TestWhatItHolds:
         page = member.get(PAGE)
         (contents,) = [n for n in page.tree.iter("nav") if n.get("aria-label") == "Innehåll"]
 
-        wanted = [f"#arende-{item.id}" for item in agenda.agenda(db_session, meeting.id)]
+        wanted = [f"#arende-{item.id}" for item in agenda.load_agenda(db_session, meeting.id)]
         assert [a.get("href") for a in contents.iter("a")] == wanted
 
     def test_pictures_and_texts_open_in_the_browser_and_others_are_saved(self, member, add, send):
@@ -146,7 +146,7 @@ class TestWhatItHolds:
         from datetime import date
 
         empty = make.create_meeting(db_session, world, held_on=date(2017, 6, 2))
-        for item in agenda.items(db_session, empty.id):
+        for item in agenda.list_item_entities(db_session, empty.id):
             remove_item(db_session, actor=make.director(world), meeting=empty, item_id=item.id)
         words = as_user(world.director).get("/sammantraden/2017-06-02/las-handlingar").words
 
@@ -179,9 +179,9 @@ class TestWhatIsNew:
     def test_whoever_has_read_the_papers_has_opened_the_summons(
         self, member, db_session, world, meeting
     ):
-        sent = agenda_queries.last_document(db_session, meeting.id)
+        sent = agenda_queries.find_last_summons_with_document(db_session, meeting.id)
         person_id = world.board_users[2].person_id
-        known = partial(sending.opened_at, db_session, person_id=person_id)
+        known = partial(sending.find_opened_at, db_session, person_id=person_id)
         assert known(summons_id=sent.id) is None
         member.get(PAGE)
         assert known(summons_id=sent.id)
@@ -307,7 +307,7 @@ def test_25_items_and_60_annexes_take_as_many_statements_as_one(
         return seen
 
     few = statements()
-    items = list(agenda.agenda(db_session, meeting.id))
+    items = list(agenda.load_agenda(db_session, meeting.id))
     for number in range(25 - len(items)):
         item = add_item(
             db_session,
@@ -331,6 +331,6 @@ def test_25_items_and_60_annexes_take_as_many_statements_as_one(
     member.post(PAGE)
     many = statements()
 
-    assert len(agenda.agenda(db_session, meeting.id)) == 25
-    assert len(agenda.annexes(db_session, meeting.id)) >= 60
+    assert len(agenda.load_agenda(db_session, meeting.id)) == 25
+    assert len(agenda.list_annexes(db_session, meeting.id)) >= 60
     assert len(many) == len(few) <= STATEMENTS, "\n\n".join(many)

@@ -49,7 +49,7 @@ def test_the_chair_gets_the_draft_and_the_secretary_gets_the_comments(
         paragraph.id: ["Insatsen heter Coachen."],
         None: ["Fel lokal."],
     }
-    [task] = queries.unresolved(db_session)
+    [task] = queries.list_meetings_with_open_comments(db_session)
     assert (task.comments, task.version_id, task.is_locked) == (2, None, False)
     assert office.get("/oversikt").tree.find(f".//a[@href='{PAGE}']") is not None
     meeting_id = meeting.id
@@ -91,10 +91,10 @@ def test_the_lock_ends_the_draft_and_keeps_its_comments(db_session, world, meeti
     chair = as_user(world.chair)
     comment(chair, 0, "Fel lokal.")
 
-    version = freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     late = comment(chair, 0, "För sent.")
 
     assert (late.status_code, late.value("text")) == (422, "För sent.")
-    assert [row.text for row in queries.comments(db_session, version)] == ["Fel lokal."]
+    assert [row.text for row in queries.list_comments(db_session, version)] == ["Fel lokal."]
     assert chair.get(PAGE).location == "/sammantraden/2016-11-18/justering"
     assert chair.get("/sammantraden/2016-11-18/granskning").status_code == 200

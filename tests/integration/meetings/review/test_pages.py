@@ -161,7 +161,12 @@ def test_rule_unl_a_signer_sends_the_minutes_back_and_the_secretary_sees_why(
     db_session, world, as_user
 ):
     _meeting, version, page = frozen(db_session, world)
-    said(db_session, world, version, place=queries.paragraph_ids(db_session, version.meeting_id)[5])
+    said(
+        db_session,
+        world,
+        version,
+        place=queries.map_paragraph_ids(db_session, version.meeting_id)[5],
+    )
     db_session.commit()
     attester = as_user(world.board_users[2])
 
@@ -183,7 +188,7 @@ def test_rule_unl_a_signer_sends_the_minutes_back_and_the_secretary_sees_why(
 
 def test_the_secretary_sees_to_a_comment_where_the_paragraph_is_written(db_session, world, as_user):
     _meeting, version, page = frozen(db_session, world)
-    place = queries.paragraph_ids(db_session, version.meeting_id)[5]
+    place = queries.map_paragraph_ids(db_session, version.meeting_id)[5]
     kept = said(db_session, world, version, place=place)
     refused(db_session, version, world.chair)
     db_session.commit()
@@ -200,7 +205,7 @@ def test_the_secretary_sees_to_a_comment_where_the_paragraph_is_written(db_sessi
 
 def test_the_office_sees_to_a_comment_while_the_minutes_are_frozen(db_session, world, as_user):
     _meeting, version, _page = frozen(db_session, world)
-    place = queries.paragraph_ids(db_session, version.meeting_id)[5]
+    place = queries.map_paragraph_ids(db_session, version.meeting_id)[5]
     rows = [said(db_session, world, version, place=one) for one in (place, None)]
     db_session.commit()
     office = as_user(world.director)
@@ -223,7 +228,7 @@ def test_a_signer_is_told_where_she_signs_what_became_of_her_comments(db_session
     chair.post(f"{page}/kommentera", data={"place": "5", "text": "Beloppet är fel."})
     chair.post(f"{page}/kommentera", data={"place": "0", "text": "Vi började kl. 10."})
     office.post(f"{page}/kommentera", data={"place": "5", "text": "Det står så i beslutet."})
-    seen_to = queries.comments(db_session, version)[1]
+    seen_to = queries.list_comments(db_session, version)[1]
     office.post(f"{PAGE}/kommentar/{seen_to.id}/atgardad")
 
     words = chair.get(sign).words
@@ -243,7 +248,7 @@ def test_the_next_version_shows_each_signer_what_has_changed_since_they_read(
     chair.get(page)
     refused(db_session, version, world.chair)
     change(db_session, world, meeting, "Tre insatser förlängs till sommaren.")
-    again = freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    again = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
 
     summary = as_user(world.director).get(f"{PAGE}/{again.id}").text
@@ -264,7 +269,7 @@ def test_nothing_changed_is_said_too(db_session, world, as_user):
     chair = as_user(world.chair)
     chair.get(page)
     refused(db_session, version, world.chair)
-    freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
 
     assert "inget har ändrats sedan dess" in as_user(world.director).get(PAGE).text
@@ -316,7 +321,7 @@ def test_the_statements_of_the_page_do_not_grow_with_the_paragraphs(
     db_session, world, as_user, counting
 ):
     _meeting, version, page = frozen(db_session, world)
-    for place in queries.paragraph_ids(db_session, version.meeting_id).values():
+    for place in queries.map_paragraph_ids(db_session, version.meeting_id).values():
         said(db_session, world, version, place=place)
     db_session.commit()
     browser = as_user(world.administrator)
@@ -379,7 +384,7 @@ def test_who_reads_where_it_is_signed_has_read_and_is_told_there_what_has_change
     assert queries.has_read(db_session, version_id=version.id, person_id=world.chair.person_id)
     refused(db_session, version, world.chair)
     change(db_session, world, meeting, "Tre insatser förlängs till sommaren.")
-    freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
 
     told = chair.get(signing).words.partition("Du läste version 1, och § ")[2]

@@ -42,11 +42,11 @@ def letters(session, heading=""):
 
 
 def first_paragraph(session, meeting):
-    return next(iter(queries.paragraph_ids(session, meeting.id).values()))
+    return next(iter(queries.map_paragraph_ids(session, meeting.id).values()))
 
 
 def said(session, world, version, words="Klockslaget stämmer inte.", user=None, place=None):
-    return services.comment(
+    return services.add_comment(
         session,
         actor=acting(user or world.chair),
         version_id=version.id,
@@ -56,7 +56,7 @@ def said(session, world, version, words="Klockslaget stämmer inte.", user=None,
 
 
 def refused(session, version, user, reason="Namnet på insatsen är fel."):
-    return services.refuse(session, actor=acting(user), version_id=version.id, reason=reason)
+    return services.send_back(session, actor=acting(user), version_id=version.id, reason=reason)
 
 
 def change(session, world, meeting, background):
@@ -92,8 +92,8 @@ def test_rule_k7_minutes_frozen_too_late_get_one_letter_that_says_so(db_session,
     meeting = cycle.drafted(db_session, world)
     clock.stop(datetime(2016, 12, 3, 11, 0, tzinfo=UTC))
 
-    freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
-    services.remind(db_session)
+    freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    services.send_due_reminders(db_session)
 
     assert len(letters(db_session)) == 3
     assert (
@@ -101,7 +101,7 @@ def test_rule_k7_minutes_frozen_too_late_get_one_letter_that_says_so(db_session,
     )
     assert "Första dag" not in letters(db_session)[0].body
     clock.stop(datetime(2016, 12, 9, 11, 0, tzinfo=UTC))
-    services.remind(db_session)
+    services.send_due_reminders(db_session)
     assert len(letters(db_session, "Påminnelse")) == 3
 
 
@@ -111,7 +111,7 @@ def test_nobody_without_an_address_is_written_to(db_session, world):
     _meeting, version = cycle.frozen(db_session, world)
 
     assert len(letters(db_session)) == 2
-    assert queries.addresses(db_session, version.id)[world.chair.person_id] == ""
+    assert queries.map_signer_emails(db_session, version.id)[world.chair.person_id] == ""
 
 
 def test_a_signer_and_the_office_comment_and_it_is_in_the_log(db_session, world):
@@ -121,7 +121,7 @@ def test_a_signer_and_the_office_comment_and_it_is_in_the_log(db_session, world)
     said(db_session, world, version, place=place)
     said(db_session, world, version, "Det ska stå kl. 9.05.", world.administrator)
 
-    rows = queries.comments(db_session, version)
+    rows = queries.list_comments(db_session, version)
     assert [(row.paragraph_id, row.written_by, row.open) for row in rows] == [
         (place, "Bo Almqvist", True),
         (None, "Inga Stolt", True),
@@ -154,19 +154,19 @@ def test_a_comment_is_seen_to_and_opened_again(db_session, world):
     office = cycle.office(world)
 
     for _ in range(2):
-        services.resolve(db_session, actor=office, comment_id=kept.id)
+        services.resolve_comment(db_session, actor=office, comment_id=kept.id)
     assert (kept.resolved_by, kept.resolved_at) == ("Maj Lindell", kernel_clock.now())
     for _ in range(2):
-        services.reopen(db_session, actor=office, comment_id=kept.id)
+        services.reopen_comment(db_session, actor=office, comment_id=kept.id)
 
-    assert queries.comments(db_session, version)[0].open
+    assert queries.list_comments(db_session, version)[0].open
     assert [one.action for one in audit_log.list_entries(db_session, kept)] == [
         "review.reopened",
         "review.resolved",
         "review.commented",
     ]
     with pytest.raises(NotFound):
-        services.resolve(db_session, actor=office, comment_id=999)
+        services.resolve_comment(db_session, actor=office, comment_id=999)
 
 
 def test_a_ready_mark_is_set_once_and_can_be_taken_back(db_session, world):
@@ -175,17 +175,17 @@ def test_a_ready_mark_is_set_once_and_can_be_taken_back(db_session, world):
 
     for _ in range(2):
         services.mark_ready(db_session, actor=chair, version_id=version.id)
-    assert queries.marked(db_session, version.id) == {world.chair.person_id}
+    assert queries.list_ready_person_ids(db_session, version.id) == {world.chair.person_id}
     for _ in range(2):
-        services.take_back_ready(db_session, actor=chair, version_id=version.id)
+        services.unmark_ready(db_session, actor=chair, version_id=version.id)
 
-    assert queries.marked(db_session, version.id) == set()
+    assert queries.list_ready_person_ids(db_session, version.id) == set()
 
 
 def test_only_one_who_signs_marks_and_sends_back(db_session, world):
     _meeting, version = cycle.frozen(db_session, world)
 
-    for act in (services.mark_ready, services.take_back_ready):
+    for act in (services.mark_ready, services.unmark_ready):
         with pytest.raises(DomainError) as refusal:
             act(db_session, actor=acting(world.vice_chair), version_id=version.id)
         assert refusal.value.code == "review.not_signer"
@@ -211,7 +211,7 @@ def test_rule_unl_sending_back_voids_the_signatures_and_tells_the_office_why(db_
         world.administrator.person.email,
     }
     assert "Skäl: Namnet på insatsen är fel." in told[0].body
-    assert [row.name for row in queries.sent_back(db_session)] == ["Kent Arvidsson"]
+    assert [row.name for row in queries.list_sent_back(db_session)] == ["Kent Arvidsson"]
 
 
 def test_rule_unl_whoever_had_signed_is_told_that_the_signature_no_longer_holds(db_session, world):
@@ -219,7 +219,7 @@ def test_rule_unl_whoever_had_signed_is_told_that_the_signature_no_longer_holds(
     for user in (world.chair, world.director):
         cycle.sign(db_session, meeting, version, user)
 
-    minutes_services.unlock(
+    minutes_services.unlock_minutes(
         db_session, actor=cycle.office(world), meeting=meeting, reason="Fel belopp i § 57."
     )
 
@@ -256,19 +256,19 @@ def test_a_signer_reads_a_version_once_and_the_next_one_is_told_apart(db_session
     meeting, version = cycle.frozen(db_session, world)
     chair = world.chair.person_id
     for _ in range(2):
-        services.note_reading(db_session, version=version, person_id=chair)
+        services.record_reading(db_session, version=version, person_id=chair)
     refused(db_session, version, world.chair)
     one = change(db_session, world, meeting, "Tre insatser förlängs till sommaren.")
 
-    again = freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
-    services.note_reading(db_session, version=again, person_id=chair)
+    again = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
+    services.record_reading(db_session, version=again, person_id=chair)
 
-    rows = queries.readings(db_session, again)
+    rows = queries.list_readings(db_session, again)
     assert [row.version_number for row in rows] == [1, 2]
     before, after = rows[0].fingerprints, rows[1].fingerprints
     assert [place for place in after if after[place] != before[place]] == [str(one.number)]
     assert len(letters(db_session, "Ny lydelse")) == 3
-    assert queries.sent_back(db_session) == []
+    assert queries.list_sent_back(db_session) == []
 
 
 def test_rule_k7_reminders_begin_on_day_ten_and_nobody_gets_two_the_same_day(
@@ -282,12 +282,12 @@ def test_rule_k7_reminders_begin_on_day_ten_and_nobody_gets_two_the_same_day(
     def reminded_on(month, number, hour=11):
         clock.stop(datetime(2016, month, number, hour, 0, tzinfo=UTC))
         for _ in range(2):
-            services.remind(db_session)
+            services.send_due_reminders(db_session)
         db_session.flush()
         return [one.recipient for one in letters(db_session, "Påminnelse")]
 
     clock.stop(day)
-    services.remind(db_session)
+    services.send_due_reminders(db_session)
     attester = world.board_users[2].person.email
     assert letters(db_session, "Påminnelse") == []
     assert reminded_on(11, 28, hour=3) == []  # nobody is woken
@@ -365,7 +365,7 @@ def test_rule_att_the_database_lets_only_signers_mark_send_back_and_read(db_sess
 def test_rule_o4_what_was_said_stands(db_session, world):
     _meeting, version = cycle.frozen(db_session, world)
     kept = said(db_session, world, version)
-    services.note_reading(db_session, version=version, person_id=world.chair.person_id)
+    services.record_reading(db_session, version=version, person_id=world.chair.person_id)
     refused(db_session, version, world.chair)
 
     around(db_session, update(ReviewComment).values(text="Något annat"))
@@ -382,7 +382,7 @@ def test_the_reading_beside_a_page_is_kept_once(db_session, world):
 
     for person_id in (chair, chair, outsider.id):  # the database refuses the last, which is noted
         with db.new_session(read_only=True) as reading:
-            services.remember_reading(reading, version=version, person_id=person_id)
+            services.record_reading_separately(reading, version=version, person_id=person_id)
 
     assert queries.has_read(db_session, version_id=version.id, person_id=chair)
     assert not queries.has_read(db_session, version_id=version.id, person_id=outsider.id)

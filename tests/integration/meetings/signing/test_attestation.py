@@ -56,7 +56,7 @@ def test_rule_att_one_signature_is_not_enough(db_session, world):
 
     cycle.sign(db_session, meeting, version, world.chair)
 
-    kept = queries.current_version(db_session, meeting.id)
+    kept = queries.find_current_version(db_session, meeting.id)
     assert [one.method for one in kept.attestations] == [AttestationMethod.IN_TOOL]
     assert kept.attestations[0].sha256 == version.sha256
     assert meeting.state is MeetingState.FROZEN
@@ -67,7 +67,7 @@ def test_rule_att_the_minutes_are_attested_when_everybody_has_signed_the_same_by
 ):
     meeting, version = cycle.attested(db_session, world)
 
-    kept = queries.current_version(db_session, meeting.id)
+    kept = queries.find_current_version(db_session, meeting.id)
     assert {one.sha256 for one in kept.attestations} == {version.sha256}
     assert meeting.state in {MeetingState.ATTESTED, MeetingState.POSTED}
     changes = [change.event for change in audit_log.list_state_changes(db_session, meeting)]
@@ -112,7 +112,7 @@ def test_rule_att_nobody_signs_who_is_not_to_sign(db_session, world):
 
 def test_rule_att_other_bytes_than_the_frozen_ones_are_not_signed(db_session, world):
     meeting, old = cycle.frozen(db_session, world)
-    services.unlock(db_session, actor=None, meeting=meeting, reason="Skrivfel")
+    services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Skrivfel")
     first = cycle.facts(db_session, meeting).paragraphs[0]
     writing.save_paragraph(
         db_session,
@@ -122,7 +122,7 @@ def test_rule_att_other_bytes_than_the_frozen_ones_are_not_signed(db_session, wo
         version=first.version,
         heading="Sammanträdet öppnas av ordföranden",
     )
-    new = freezing.freeze(db_session, actor=None, meeting=meeting)
+    new = freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
 
     with pytest.raises(DomainError) as refused:
         on_paper(db_session, meeting, new, world.chair, sha256=old.sha256)
@@ -183,7 +183,7 @@ def test_a_signature_on_paper_is_registered_with_its_day_its_scan_and_who_regist
 
     assert (made.method, made.attested_on) == (AttestationMethod.ON_PAPER, date(2016, 11, 22))
     assert made.registered_by == "Maj Lindell"
-    scan = queries.current_version(db_session, meeting.id).attestations[0].scan_id
+    scan = queries.find_current_version(db_session, meeting.id).attestations[0].scan_id
     from app.documents.files.queries import get_file_version
 
     kept = get_file_version(db_session, scan)
@@ -232,7 +232,7 @@ def test_a_scan_that_is_no_scan_is_refused(db_session, world, filename, content,
 def test_the_facts_of_attested_minutes_are_given_to_others(db_session, world):
     _, version = cycle.attested(db_session, world)
 
-    found = services.attested_version(db_session, version)
+    found = services.build_attested_minutes(db_session, version)
 
     assert (found.paragraphs, found.attested_on) == ("§§ 1–8", date(2016, 11, 21))
     assert found.signers == (
@@ -355,7 +355,7 @@ def test_rule_att_the_database_refuses_to_change_or_remove_signatures_and_versio
         update(Extract).values(paragraphs="§ 2"),
     ):
         assert refused(db_session, statement), str(statement)
-    assert queries.current_version(db_session, meeting.id).sha256 == version.sha256
+    assert queries.find_current_version(db_session, meeting.id).sha256 == version.sha256
 
 
 @pytest.mark.both_databases

@@ -15,7 +15,7 @@ from app.meetings.agenda.domain import MeetingState
 from app.meetings.minutes import queries, services
 from app.meetings.minutes.services import freezing, writing
 from app.meetings.minutes.services.session import open_meeting
-from app.meetings.signing.queries import attested_document
+from app.meetings.signing.queries import find_attested_document
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
 from tests.support.second_factor import enrol, strong
@@ -25,7 +25,7 @@ PDF = b"%PDF-1.4\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
 
 
 def version_of(session, meeting):
-    return queries.current_version(session, meeting.id)
+    return queries.find_current_version(session, meeting.id)
 
 
 def test_the_office_reads_the_draft_freezes_it_and_is_led_to_the_attestation(
@@ -206,7 +206,7 @@ def test_rule_att_an_older_text_on_the_screen_is_not_signed(db_session, world, a
     signer = as_user(world.chair)
     shown = strong(db_session, world.chair, PASSWORD)
     form = signer.get(f"{DAY}/justering").form() | shown
-    services.unlock(db_session, actor=None, meeting=meeting, reason="Skrivfel")
+    services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Skrivfel")
     first = cycle.facts(db_session, meeting).paragraphs[0]
     writing.save_paragraph(
         db_session,
@@ -216,7 +216,7 @@ def test_rule_att_an_older_text_on_the_screen_is_not_signed(db_session, world, a
         version=first.version,
         heading="En annan rubrik",
     )
-    freezing.freeze(db_session, actor=None, meeting=meeting)
+    freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
 
     refused = signer.post(f"{DAY}/justering", data=form)
 
@@ -299,7 +299,7 @@ def test_rule_unl_the_office_unlocks_with_a_reason_that_is_kept(db_session, worl
 
     empty = office.post(f"{DAY}/justering/las-upp", data={"las-upp-reason": ""})
     done = office.post(f"{DAY}/justering/las-upp", data={"las-upp-reason": "Fel belopp i § 5"})
-    freezing.freeze(db_session, actor=None, meeting=meeting)
+    freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
 
     assert empty.status_code == 422
     assert "Skriv varför protokollet låses upp." in empty.words
@@ -333,7 +333,7 @@ def test_the_word_document_is_given_byte_by_byte_as_it_was_frozen(db_session, wo
 
 def test_the_word_document_of_attested_minutes_has_the_signatures(db_session, world, as_user):
     _, version = cycle.attested(db_session, world)
-    signed = attested_document(db_session, version.id)
+    signed = find_attested_document(db_session, version.id)
 
     answer = as_user(world.chair).get(f"{DAY}/protokoll.docx")
 

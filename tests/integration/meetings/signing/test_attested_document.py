@@ -15,7 +15,7 @@ from app.meetings.minutes import queries as minutes
 from app.meetings.minutes import services as minutes_services
 from app.meetings.signing import services
 from app.meetings.signing.models import AttestedDocument
-from app.meetings.signing.queries import attested_document
+from app.meetings.signing.queries import find_attested_document
 from tests.factories import cycle
 
 
@@ -31,13 +31,13 @@ def test_rule_att_nothing_is_made_before_the_last_one_has_signed(db_session, wor
     for user in cycle.signers(world)[:2]:
         cycle.sign(db_session, meeting, version, user)
 
-    assert attested_document(db_session, version.id) is None
+    assert find_attested_document(db_session, version.id) is None
 
 
 def test_rule_att_the_document_tells_who_signed_when_how_and_which_bytes(db_session, world):
     _, version = cycle.attested(db_session, world)
 
-    made = attested_document(db_session, version.id)
+    made = find_attested_document(db_session, version.id)
 
     assert made.filename == "protokoll-2016-11-18-justerat.docx"
     assert made.sha256 != version.sha256
@@ -51,8 +51,8 @@ def test_rule_att_the_document_tells_who_signed_when_how_and_which_bytes(db_sess
 
 def test_the_sealed_pdf_of_the_document_is_asked_for_once(db_session, world):
     _, version = cycle.attested(db_session, world)
-    made = attested_document(db_session, version.id)
-    told = minutes_services.attested_version(db_session, version)
+    made = find_attested_document(db_session, version.id)
+    told = minutes_services.build_attested_minutes(db_session, version)
 
     services.make_attested_document(db_session, None, told)
 
@@ -71,15 +71,15 @@ def test_rule_att_the_database_takes_no_document_of_a_version_that_not_all_have_
     with pytest.raises(DBAPIError), db_session.begin_nested():
         db_session.execute(insert(AttestedDocument).values(row))
 
-    assert minutes.current_version(db_session, meeting.id).id == version.id
-    assert attested_document(db_session, version.id) is None
+    assert minutes.find_current_version(db_session, meeting.id).id == version.id
+    assert find_attested_document(db_session, version.id) is None
 
 
 def test_the_register_hands_out_the_minutes_with_the_signatures_in(
     client, sign_in, db_session, world
 ):
     meeting, version = cycle.attested(db_session, world)
-    made = attested_document(db_session, version.id)
+    made = find_attested_document(db_session, version.id)
     sign_in(client, world.director)
 
     case = client.get(f"/diarium/{meeting.case_id}")

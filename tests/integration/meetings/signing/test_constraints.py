@@ -15,7 +15,7 @@ from app.meetings.minutes.models import Attestation, Signer
 from app.meetings.minutes.services import changes, freezing
 from app.meetings.signing.domain import SigningState
 from app.meetings.signing.models import AttestedDocument, SigningRequest
-from app.meetings.signing.queries import attested_document
+from app.meetings.signing.queries import find_attested_document
 from tests.factories import cycle, immediately
 
 
@@ -52,7 +52,7 @@ def joins(version, person_id):
 
 def test_rule_unl_what_has_been_unlocked_is_not_signed(db_session, world):
     meeting, version = cycle.frozen(db_session, world)
-    minutes_services.unlock(db_session, actor=None, meeting=meeting, reason="Skrivfel")
+    minutes_services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Skrivfel")
     db_session.flush()
 
     assert refused(db_session, signature(version, world.chair.person_id))
@@ -167,7 +167,7 @@ def test_a_request_that_contradicts_itself_is_refused(db_session, world):
 def test_the_document_with_signatures_is_made_once_and_stays(db_session, world):
     _, version = cycle.attested(db_session, world)
     db_session.flush()
-    made = attested_document(db_session, version.id)
+    made = find_attested_document(db_session, version.id)
     row = {"minutes_version_id": version.id, "file_version_id": made.id}
 
     assert refused(db_session, delete(AttestedDocument))

@@ -16,7 +16,11 @@ from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.minutes.models import Attestation
 from app.meetings.signing.domain import Order, SigningState, ToSign, Unreadable
 from app.meetings.signing.services import cms, outside
-from app.meetings.signing.services.ways import ServiceDown, Upload, configured
+from app.meetings.signing.services.methods import (
+    ServiceDown,
+    UploadSigningClient,
+    get_signing_config,
+)
 from tests.factories import asked, cycle
 from tests.integration.meetings.signing.test_upload import NAMES, ask, look
 from tests.support.signing_services import over_digest, small_pdf, write_pem
@@ -44,9 +48,9 @@ def test_an_answer_about_somebody_who_has_signed_otherwise_signs_nothing_more(
 ):
     _, version = cycle.frozen(db_session, world)
     made = asked.of_person(db_session, version, world.chair)
-    form = outside.remote_form(db_session, made, return_to="https://klubba.example/x").form
+    form = outside.build_remote_form(db_session, made, return_to="https://klubba.example/x").form
     proof = minutes_services.Proof(AttestationMethod.IN_TOOL, kernel_clock.today(), "password_totp")
-    minutes_services.sign(
+    minutes_services.sign_version(
         db_session,
         actor=None,
         version_id=version.id,
@@ -56,7 +60,7 @@ def test_an_answer_about_somebody_who_has_signed_otherwise_signs_nothing_more(
     )
 
     answer = remote.answer(form, kernel_clock.now())
-    late = outside.answer_remote(db_session, reference=made.reference, answer=answer)
+    late = outside.handle_remote_response(db_session, reference=made.reference, response=answer)
 
     assert late.state is SigningState.FAILED
     assert db_session.scalar(select(func.count(Attestation.id))) == 1
@@ -112,8 +116,8 @@ def test_a_signed_file_that_is_damaged_after_its_beginning_is_refused(
 
 
 def test_the_service_that_is_sent_documents_is_called_over_tls(db_session, upload):
-    found = configured().offered.upload
-    way = Upload(replace(found, address=found.address.replace("http:", "https:")), "t")
+    found = get_signing_config().offered.upload
+    way = UploadSigningClient(replace(found, address=found.address.replace("http:", "https:")), "t")
 
     with pytest.raises(ServiceDown):
         way.fetch(order())

@@ -15,7 +15,7 @@ from app.kernel.database import audit_chain
 from app.kernel.database.storage import get_storage
 from app.meetings.minutes.models import Attestation
 from app.meetings.minutes.services import freezing
-from app.meetings.signing.domain import how_signed
+from app.meetings.signing.domain import describe_signature
 from tests.factories import cycle
 from tests.factories.people import PASSWORD, actor_for
 from tests.support import tampering
@@ -63,7 +63,7 @@ def test_the_chair_signs_and_the_evidence_holds_without_the_provider(
 
     (signature,) = list_signatures(db_session)
     assert "Du har justerat protokollet" in page.words
-    assert how_signed(signature).endswith("kl. 14.00, bekräftat med e-legitimation")
+    assert describe_signature(signature).endswith("kl. 14.00, bekräftat med e-legitimation")
     request = provider.read_log()["signRequest"]
     assert base64.b64decode(request["tbs_data"]).hex() == signature.sha256 == version.sha256
     assert base64.b64decode(request["sign_message"]["message#sv"]).decode() == (
@@ -154,9 +154,9 @@ def test_minutes_that_are_locked_anew_meanwhile_are_not_signed(
 ):
     form = confirm_without_signing(provider, chair)
     office = {"actor": cycle.office(world), "meeting": version.meeting}
-    freezing.unlock(db_session, reason="Fel namn", **office)
+    freezing.unlock_minutes(db_session, reason="Fel namn", **office)
     world.association.name = "Samordningsförbundet Älvdalen"
-    second = freezing.freeze(db_session, **office)
+    second = freezing.freeze_minutes(db_session, **office)
     assert second.sha256 != version.sha256
 
     for sha256 in (version.sha256, second.sha256):

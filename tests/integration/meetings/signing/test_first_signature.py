@@ -32,7 +32,7 @@ def chair_id(db_session, world):
     db_session.delete(db_session.get_one(User, world.chair.id))
     db_session.flush()
     db_session.expire_all()
-    freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     db_session.commit()
     return person_id
 
@@ -61,7 +61,7 @@ def sign(client, page, **changes):
 
 def get_signature(db_session, person_id):
     db_session.expire_all()
-    [version] = minutes.frozen.frozen_versions(db_session)
+    [version] = minutes.frozen.list_all_versions(db_session)
     return version.signature_of(person_id)
 
 
@@ -137,7 +137,7 @@ def test_a_link_ends_with_the_address_and_with_time_and_a_reminder_brings_a_new_
 ):
     first = newest_link(chair_id)
     clock.move(days=14)
-    review.remind(db_session)
+    review.send_due_reminders(db_session)
     second = newest_link(chair_id)
 
     assert [client.get(link).status_code for link in (first, second)] == [410, 200]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app.meetings.signing.queries import attested_document
+from app.meetings.signing.queries import find_attested_document
 from tests.factories import cycle, immediately
 from tests.factories.people import PASSWORD
 from tests.support.second_factor import strong
@@ -45,7 +45,7 @@ def test_rule_imm_the_signed_paragraph_has_a_document_of_its_own(db_session, wor
     assert "Alla har justerat paragrafen." in page.words
     assert "Word med underskrifterna ifyllda" in page.words
     assert word.status_code == 200
-    assert attested_document(db_session, version.id).sha256 != version.sha256
+    assert find_attested_document(db_session, version.id).sha256 != version.sha256
 
 
 @pytest.mark.parametrize(

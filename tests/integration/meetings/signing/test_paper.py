@@ -13,7 +13,7 @@ from app.kernel.core.errors import DomainError, NotFound
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.signing import services
-from app.meetings.signing.queries import attested_document
+from app.meetings.signing.queries import find_attested_document
 from tests.factories import cycle
 from tests.factories.people import create_member_boards
 
@@ -43,7 +43,7 @@ def test_rule_att_one_scan_holds_the_signatures_of_several(db_session, world):
 
     assert {one.method for one in made} == {AttestationMethod.ON_PAPER}
     assert len({one.scan_id for one in made}) == 1
-    assert attested_document(db_session, version.id) is not None
+    assert find_attested_document(db_session, version.id) is not None
     assert meeting.state.value == "attested"
 
 
@@ -57,7 +57,7 @@ def test_rule_att_when_one_of_them_is_not_to_sign_nothing_is_registered(db_sessi
 
     assert (nobody.value.code, nobody.value.field) == ("signing.nobody_chosen", "person_ids")
     assert stranger.value.code == "attest.not_signer"
-    assert minutes.current_version(db_session, meeting.id).attestations == []
+    assert minutes.find_current_version(db_session, meeting.id).attestations == []
 
 
 def test_the_office_chooses_several_on_the_page_and_asks_for_a_pdf_to_print(
@@ -83,7 +83,7 @@ def test_the_office_chooses_several_on_the_page_and_asks_for_a_pdf_to_print(
     frozen = office.get(f"{DAY}/justering/last.docx")
     assert frozen.data[:2] == b"PK"
     assert office.get(f"{DAY}/justering/justerat.docx").status_code == 404
-    assert len(minutes.current_version(db_session, meeting.id).attestations) == 2
+    assert len(minutes.find_current_version(db_session, meeting.id).attestations) == 2
 
 
 def test_the_last_signatures_on_paper_are_asked_about_once_and_a_wrong_scan_is_replaced(
@@ -102,7 +102,7 @@ def test_the_last_signatures_on_paper_are_asked_about_once_and_a_wrong_scan_is_r
     asked = send()
     assert asked.status_code == 422
     assert "protokollet blir slutligt när de registreras" in asked.words
-    assert minutes.current_version(db_session, meeting.id).attestations == []
+    assert minutes.find_current_version(db_session, meeting.id).attestations == []
     assert send(**{"papper-checked": "y"}).status_code == 303
     assert meeting.state.value == "attested"
 
@@ -171,7 +171,7 @@ def test_three_pages_lead_from_an_open_meeting_to_the_posted_notice(
         f"{DAY}/anslag",
     ]
     db_session.expire_all()
-    version = minutes.current_version(db_session, meeting.id)
+    version = minutes.find_current_version(db_session, meeting.id)
     assert version.data["plats_och_tid"].endswith("14.00")
     assert (len(version.attestations), meeting.state.value) == (3, "posted")
     postings = notice_queries.postings_about(db_session, meeting.id)

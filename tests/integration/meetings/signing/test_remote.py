@@ -33,7 +33,7 @@ def asked(db_session, world, remote):
     """The meeting, version, chair's signing request and the form sent to the service."""
     meeting, version = cycle.frozen(db_session, world)
     made = begun.of_person(db_session, version, world.chair)
-    form = outside.remote_form(db_session, made, return_to=BACK).form
+    form = outside.build_remote_form(db_session, made, return_to=BACK).form
     return meeting, version, made, dict(form)
 
 
@@ -65,11 +65,11 @@ def test_rule_att_a_signature_over_the_digest_is_kept_with_its_file(db_session, 
     meeting, version, made, form = asked
 
     answer = remote.answer(form, kernel_clock.now())
-    done = outside.answer_remote(db_session, reference=made.reference, answer=answer)
-    again = outside.answer_remote(db_session, reference=made.reference, answer=answer)
+    done = outside.handle_remote_response(db_session, reference=made.reference, response=answer)
+    again = outside.handle_remote_response(db_session, reference=made.reference, response=answer)
 
     assert (done.state, again.state) == (SigningState.DONE, SigningState.DONE)
-    [given] = minutes.current_version(db_session, meeting.id).attestations
+    [given] = minutes.find_current_version(db_session, meeting.id).attestations
     assert (given.method, given.sha256) == (AttestationMethod.REMOTE, version.sha256)
     assert (given.assurance, given.evidence_id) == ("certificate", made.evidence_id)
     kept = file_services.read_content(files.get_file_version(db_session, given.evidence_id))
@@ -80,14 +80,14 @@ def test_several_given_names_in_the_certificate_are_the_same_person(db_session, 
     _, _, made, form = asked
     answer = remote.answer(form, kernel_clock.now(), name="Bo Erik Almqvist")
 
-    assert outside.answer_remote(db_session, reference=made.reference, answer=answer).state is (
-        SigningState.DONE
-    )
+    assert outside.handle_remote_response(
+        db_session, reference=made.reference, response=answer
+    ).state is (SigningState.DONE)
 
 
 def refused(session, asked, answer):
     _, _, made, _ = asked
-    found = outside.answer_remote(session, reference=made.reference, answer=answer)
+    found = outside.handle_remote_response(session, reference=made.reference, response=answer)
     assert found.state is SigningState.FAILED
     assert count(session) == 0
     return found.failed_because
@@ -166,17 +166,17 @@ def test_a_signature_that_is_no_signature_is_refused(db_session, remote, asked):
 
 def test_nobody_answers_what_was_never_asked(db_session, world, remote):
     with pytest.raises(NotFound):
-        outside.answer_remote(db_session, reference="påhittat", answer={})
+        outside.handle_remote_response(db_session, reference="påhittat", response={})
 
 
 def test_rule_unl_unlocking_cancels_what_was_asked_and_a_late_answer_signs_nothing(
     db_session, remote, asked
 ):
     meeting, _, made, form = asked
-    minutes_services.unlock(db_session, actor=None, meeting=meeting, reason="Skrivfel")
+    minutes_services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Skrivfel")
 
-    late = outside.answer_remote(
-        db_session, reference=made.reference, answer=remote.answer(form, kernel_clock.now())
+    late = outside.handle_remote_response(
+        db_session, reference=made.reference, response=remote.answer(form, kernel_clock.now())
     )
 
     assert late.state is SigningState.CANCELLED
@@ -190,7 +190,7 @@ def test_signing_otherwise_closes_it(db_session, world, asked):
 
     assert made.state is SigningState.CANCELLED
     with pytest.raises(DomainError) as refused_form:
-        outside.remote_form(db_session, made, return_to=BACK)
+        outside.build_remote_form(db_session, made, return_to=BACK)
     assert refused_form.value.code == "signing.not_open"
 
 
@@ -198,7 +198,7 @@ def test_it_does_not_go_on_when_the_service_is_no_longer_described(db_session, o
     *_, made, _ = asked
     offering("")
     with pytest.raises(DomainError) as off:
-        outside.remote_form(db_session, made, return_to=BACK)
+        outside.build_remote_form(db_session, made, return_to=BACK)
 
     assert off.value.code == "signing.not_offered"
 
@@ -227,7 +227,7 @@ def test_a_signer_goes_to_the_service_and_comes_back_with_a_signature(
     assert "Undertecknat hos en e-underskriftstjänst 2016-11-21" in after.words
     file = signer.get(f"{DAY}/justering/underskrift/{world.chair.person_id}")
     assert file.mimetype == "application/pkcs7-signature"
-    assert len(minutes.current_version(db_session, meeting.id).attestations) == 1
+    assert len(minutes.find_current_version(db_session, meeting.id).attestations) == 1
     finished = db_session.scalar(select(SigningRequest))
     assert signer.get(address).location == f"{DAY}/justering"
     assert finished.state is SigningState.DONE

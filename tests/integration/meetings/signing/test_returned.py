@@ -11,7 +11,7 @@ from app.documents.pdf.comparison import UnreadablePdf, compare_pdfs
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.terms import AttestationMethod
-from app.meetings.signing.services.returned import _seals, accept_signed
+from app.meetings.signing.services.returned import _check_seals, accept_signed
 from tests.factories import cycle
 from tests.support.signing_services import small_pdf
 
@@ -133,7 +133,7 @@ def test_only_those_who_are_chosen_sign_and_another_version_has_no_such_file(
     assert office.post(done.location, data=form).status_code == 303
     assert [one.person_id for one in version.attestations] == [world.chair.person_id]
     assert office.get(f"{PAGE}/undertecknad/{version.file_version_id}").status_code == 404
-    current = minutes.current_version(db_session, version.meeting_id)
+    current = minutes.find_current_version(db_session, version.meeting_id)
     assert current.waiting
 
 
@@ -156,4 +156,4 @@ def test_a_file_with_fewer_pages_is_another():
 
 
 def test_a_file_whose_seals_cannot_be_read_has_none():
-    assert _seals(b"%PDF-1.4\n%%EOF\n") == []
+    assert _check_seals(b"%PDF-1.4\n%%EOF\n") == []

@@ -38,7 +38,7 @@ def sent(db_session, world, upload, printed):
     meeting, version = cycle.frozen(db_session, world)
     made = ask(db_session, version)
     printed(version)
-    assert outside.work_on_next()
+    assert outside.process_next_request()
     db_session.expire_all()
     assert made.state is SigningState.WAITING
     return meeting, version, made
@@ -52,14 +52,14 @@ def look(session, clock, request, *, minutes_later=2):
     """Advance the clock, run the worker's next step and return the request."""
     session.commit()
     clock.move(minutes=minutes_later)
-    assert outside.work_on_next()
+    assert outside.process_next_request()
     session.expire_all()
     return request
 
 
 def idle(session):
     session.commit()
-    return not outside.work_on_next()
+    return not outside.process_next_request()
 
 
 def count(session):
@@ -116,7 +116,7 @@ def test_rule_att_when_all_have_signed_there_the_minutes_are_attested(
     look(db_session, clock, made)
 
     assert (made.state, made.failed_because) == (SigningState.DONE, "")
-    given = minutes.version(db_session, version.id).attestations
+    given = minutes.get_version(db_session, version.id).attestations
     assert {one.method for one in given} == {AttestationMethod.UPLOADED}
     assert {one.evidence_id for one in given} == {made.evidence_id}
     assert {one.sha256 for one in given} == {version.sha256}
@@ -285,11 +285,13 @@ def test_while_it_lies_there_no_other_way_is_open_and_the_office_may_take_it_bac
         cycle.sign(db_session, meeting, version, world.chair)
     office = cycle.office(world)
 
-    services.cancel(db_session, actor=office, version_id=version.id, request_id=made.id)
+    services.cancel_request(db_session, actor=office, version_id=version.id, request_id=made.id)
     with pytest.raises(DomainError) as again:
-        services.cancel(db_session, actor=office, version_id=version.id, request_id=made.id)
+        services.cancel_request(db_session, actor=office, version_id=version.id, request_id=made.id)
     with pytest.raises(NotFound):
-        services.cancel(db_session, actor=office, version_id=version.id + 1, request_id=made.id)
+        services.cancel_request(
+            db_session, actor=office, version_id=version.id + 1, request_id=made.id
+        )
     cycle.sign(db_session, meeting, version, world.chair)
 
     assert (refused.value.code, again.value.code) == ("signing.sent_to_service", "signing.not_open")
@@ -298,7 +300,7 @@ def test_while_it_lies_there_no_other_way_is_open_and_the_office_may_take_it_bac
 
 def test_rule_unl_unlocking_cancels_it(db_session, upload, sent, clock):
     meeting, _, made = sent
-    minutes_services.unlock(db_session, actor=None, meeting=meeting, reason="Skrivfel")
+    minutes_services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Skrivfel")
     upload.sign(made.reference, *NAMES)
     db_session.commit()
     clock.move(minutes=5)
@@ -313,7 +315,7 @@ def test_only_those_who_have_not_signed_are_asked(db_session, world, upload, pri
 
     made = ask(db_session, version)
     printed(version)
-    outside.work_on_next()
+    outside.process_next_request()
 
     kept = upload.documents[made.reference]["signers"]
     assert [one["name"] for one in kept] == list(NAMES[1:])
@@ -334,7 +336,7 @@ def test_a_signer_finds_the_link_and_the_office_can_take_it_back(
     ask(db_session, version)
     early = as_user(world.chair).get(f"{DAY}/justering")
     printed(version)
-    outside.work_on_next()
+    outside.process_next_request()
     signer = as_user(world.chair).get(f"{DAY}/justering")
     listed = office.get(f"{DAY}/justering")
     [act] = [f.get("action") for f in listed.tree.iter("form") if "ta-tillbaka" in f.get("action")]

@@ -39,7 +39,7 @@ def test_rule_o5_a_draft_is_not_there_for_those_who_do_not_write_it(
     browser = as_user(users[who])
 
     assert tuple(browser.get(DAY + path).status_code for path in ROUTES) == draft
-    freezing.freeze(db_session, actor=None, meeting=meeting)
+    freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
     assert tuple(browser.get(DAY + path).status_code for path in ROUTES) == frozen
 
 
@@ -67,4 +67,4 @@ def test_only_a_signer_signs_and_only_the_office_unlocks_and_registers(db_sessio
     assert signer.post(f"{DAY}/justering/papper", data={}).status_code == 403
     assert signer.post(f"{DAY}/justering/las-upp", data={}).status_code == 403
     assert signer.post(f"{DAY}/las", data={}).status_code == 403
-    assert minutes.current_version(db_session, meeting.id).attestations == []
+    assert minutes.find_current_version(db_session, meeting.id).attestations == []

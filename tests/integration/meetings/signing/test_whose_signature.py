@@ -18,7 +18,7 @@ def test_rule_unl_a_signer_whose_page_is_older_than_the_unlocking_is_told_why(
     enrol(db_session, world.chair)
     signer, other = as_user(world.chair), as_user(world.board_users[3])
     page = signer.get(f"{DAY}/justering")
-    services.unlock(db_session, actor=None, meeting=meeting, reason="Fel belopp i § 5")
+    services.unlock_minutes(db_session, actor=None, meeting=meeting, reason="Fel belopp i § 5")
     data = page.form() | strong(db_session, world.chair, PASSWORD)
 
     sent = signer.post(f"{DAY}/justering", data=data)
@@ -30,7 +30,7 @@ def test_rule_unl_a_signer_whose_page_is_older_than_the_unlocking_is_told_why(
     assert signer.get(f"{DAY}/justering").location == f"{DAY}/granskning"
     assert other.get(f"{DAY}/justering").status_code == 404
 
-    again = freezing.freeze(db_session, actor=None, meeting=meeting)
+    again = freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
 
     old = signer.get(f"{DAY}/granskning/{version.id}")
     assert "Det finns en nyare lydelse" in old.words
@@ -51,7 +51,7 @@ def test_rule_att_each_signer_is_shown_the_paragraphs_that_the_signature_is_for(
         from_paragraph_id=fifth.id,
         to_paragraph_id=fifth.id,
     )
-    freezing.freeze(db_session, actor=None, meeting=meeting)
+    freezing.freeze_minutes(db_session, actor=None, meeting=meeting)
     enrol(db_session, world.chair)
 
     page = as_user(world.chair).get(f"{DAY}/justering").words

@@ -17,7 +17,7 @@ from app.kernel.core import clock as kernel_clock
 from app.meetings.agenda import queries as agenda_queries
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import WaitingMatter
-from app.meetings.agenda.queries.agenda import papers_of
+from app.meetings.agenda.queries.agenda import list_item_annexes
 from app.meetings.agenda.services import agenda, planning
 from app.meetings.calendar import queries as calendar
 from app.meetings.calendar.domain import DutyKind
@@ -40,9 +40,11 @@ def proposal(db_session, world):
 
 
 def annexes(session, found):
-    (meeting,) = agenda_queries.meetings_about(session, found.case_id)
-    item = agenda_queries.item_about(session, meeting_id=meeting.id, case_id=found.case_id)
-    return [one.file_version_id for one in papers_of(session, item)]
+    (meeting,) = agenda_queries.list_meetings_about_case(session, found.case_id)
+    item = agenda_queries.find_item_about_case(
+        session, meeting_id=meeting.id, case_id=found.case_id
+    )
+    return [one.file_version_id for one in list_item_annexes(session, item)]
 
 
 def test_rule_dec_the_attested_minutes_adopt_it(office, db_session, world, director, clock, outbox):
@@ -70,7 +72,7 @@ def test_rule_dec_the_attested_minutes_adopt_it(office, db_session, world, direc
 
 
 def decide_at_meeting(session, world, office, document, **ruling):
-    (meeting,) = agenda_queries.meetings_about(session, document.case_id)
+    (meeting,) = agenda_queries.list_meetings_about_case(session, document.case_id)
     sitting = Sitting(session, world, office, hold(session, world, meeting), document.case_id)
     sitting.save(**ruling)
     sitting.attest()
@@ -100,7 +102,7 @@ def test_a_tabled_one_waits_for_the_next_meeting(office, db_session, world, dire
 
 def test_it_follows_its_item_and_the_item_its_file(db_session, director, proposal, refusal):
     at = {"actor": director, "document_id": proposal.id}
-    (meeting,) = agenda_queries.meetings_about(db_session, proposal.case_id)
+    (meeting,) = agenda_queries.list_meetings_about_case(db_session, proposal.case_id)
     adopting.reopen(db_session, **at)
     adopting.freeze(db_session, **at)
     adopting.place(db_session, **at, meeting_id=meeting.id)
@@ -116,7 +118,9 @@ def test_it_follows_its_item_and_the_item_its_file(db_session, director, proposa
         place=meeting.place,
     )
     assert proposal.meeting_on == date(2017, 3, 1)
-    item = agenda_queries.item_about(db_session, meeting_id=meeting.id, case_id=proposal.case_id)
+    item = agenda_queries.find_item_about_case(
+        db_session, meeting_id=meeting.id, case_id=proposal.case_id
+    )
     agenda.remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
     register.treatment_changed(db_session, director, proposal.case_id)
     assert proposal.meeting_on is None
@@ -130,7 +134,7 @@ def test_it_follows_its_item_and_the_item_its_file(db_session, director, proposa
 def test_rule_dec_a_paragraph_that_was_signed_as_text_is_read_by_two_people(
     office, db_session, world, proposal, verdict, state
 ):
-    (meeting,) = agenda_queries.meetings_about(db_session, proposal.case_id)
+    (meeting,) = agenda_queries.list_meetings_about_case(db_session, proposal.case_id)
     board.opened(db_session, world, meeting)
     clauses = ["fastställa årsredovisningen med ändring av not 2"]
     earlier_release.attest_as_text(db_session, world, meeting, proposal.case_id, clauses)
@@ -172,11 +176,11 @@ def test_rule_f18_the_plans_paragraph_adopts_the_budget_that_it_printed(
     adopting.freeze(db_session, **at)
     assert "Siffrorna har ändrats" not in office.get(found.path).words
     make.place(db_session, world, found)
-    meeting = agenda_queries.meeting_on(db_session, found.meeting_on)
-    assert len(agenda_queries.budget_item_ids(db_session, meeting)) == 1  # rule F19
+    meeting = agenda_queries.get_meeting_on(db_session, found.meeting_on)
+    assert len(agenda_queries.list_budget_item_ids(db_session, meeting)) == 1  # rule F19
     make.decide(db_session, found)
     assert budgets.plan(db_session, 2018).adopted
-    assert calendar.duty_row(db_session, 2017, DutyKind.BUDGET) is not None
+    assert calendar.find_duty_done(db_session, 2017, DutyKind.BUDGET) is not None
     page = office.get(found.path).words
     assert "PDF för arkivet" in page
     assert "Skicka till medlemmarna" in page
@@ -211,13 +215,15 @@ def test_a_file_that_is_exchanged_after_the_kallelse_says_so_and_the_board_is_to
     db_session, world, director, proposal, outbox
 ):
     at = {"actor": director, "document_id": proposal.id}
-    (meeting,) = agenda_queries.meetings_about(db_session, proposal.case_id)
+    (meeting,) = agenda_queries.list_meetings_about_case(db_session, proposal.case_id)
     meeting.state = MeetingState.SUMMONED
     adopting.reopen(db_session, **at)
     adopting.freeze(db_session, **at)
-    item = agenda_queries.item_about(db_session, meeting_id=meeting.id, case_id=proposal.case_id)
+    item = agenda_queries.find_item_about_case(
+        db_session, meeting_id=meeting.id, case_id=proposal.case_id
+    )
     ask = {"item_id": item.id, "file_version_id": proposal.frozen_id}
-    title = agenda_queries.annex_of_document(db_session, **ask).title
+    title = agenda_queries.find_annex_of_document(db_session, **ask).title
     assert title == "Årsredovisning 2016 (version 2, utbytt den 15 februari 2017)"
     told = {one.recipient for one in outbox() if one.heading == "Ny version: Årsredovisning 2016"}
     assert world.chair.email in told

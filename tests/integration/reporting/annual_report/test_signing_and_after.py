@@ -61,7 +61,7 @@ def test_rule_f22_the_regulars_sign_with_their_function(office, browser_of, db_s
     for words in ("på papper", "under: bortrest", "§ 7 den 15"):
         assert words in printed
     assert queries.sealed(db_session, found).sealed
-    assert calendar.duty_row(db_session, 2017, DutyKind.ANNUAL_REPORT).done_on == TODAY
+    assert calendar.find_duty_done(db_session, 2017, DutyKind.ANNUAL_REPORT).done_on == TODAY
     scan = chair.get(f"{REPORT}/filer/{found.signatures[1].paper_id}")
     assert scan.data == make.SCAN.content
     assert chair.get(f"{REPORT}/filer/999").status_code == 404
@@ -213,7 +213,7 @@ def test_books_that_change_are_told_of_and_a_corrected_version_takes_the_whole_w
         assert why in browser_of(world.auditor).get(path).words
     db_session.expire_all()
     new = queries.find(db_session, PaperKind.ANNUAL, 2016)
-    assert calendar.duty_row(db_session, 2017, DutyKind.ANNUAL_REPORT) is None
+    assert calendar.find_duty_done(db_session, 2017, DutyKind.ANNUAL_REPORT) is None
     assert refusal(sending.publish, old, public=True) == "replaced"
     assert refusal(writing.begin_correction, new, reason="Igen") == "not_adopted"
     assert refusal(writing.discard, new) == "has_case"

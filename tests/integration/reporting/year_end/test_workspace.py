@@ -85,7 +85,7 @@ def test_not_ours_is_noted_once_and_can_be_taken_back(client, sign_in, db_sessio
         page = client.post("/aret/2016/galler-inte/bokslut", follow_redirects=True)
     assert "Inget att göra" in page.words
     assert page.words.count("registrerade att det är gjort") == 1
-    assert calendar.asked(db_session, 2017)[0].reference == NOT_OURS
+    assert calendar.list_duties(db_session, 2017)[0].reference == NOT_OURS
     page = client.post("/aret/2016/galler-inte/arsredovisning/angra", follow_redirects=True)
     assert "Läs in bokföringen" in page.words
 
@@ -93,7 +93,7 @@ def test_not_ours_is_noted_once_and_can_be_taken_back(client, sign_in, db_sessio
     duties.mark_duty(db_session, actor=office, reference="§ 4", **done)
     services.begin(db_session, actor=office, year=2018)
     client.post("/aret/2016/galler-inte/arsredovisning/angra")
-    assert calendar.asked(db_session, 2017)[0].reference == "§ 4"
+    assert calendar.list_duties(db_session, 2017)[0].reference == "§ 4"
     page = client.post("/aret/2018/galler-inte/plan", follow_redirects=True)
     assert "kan inte hoppas över" in page.words
 

@@ -15,12 +15,12 @@ from app.documents.files import services as files
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.meetings.corrections import services as corrections
-from app.meetings.corrections.domain import WantedCorrection
+from app.meetings.corrections.domain import CorrectionRequest
 from app.meetings.minutes import services as minutes
 from app.meetings.minutes.domain.terms import AttestationMethod
 from app.meetings.minutes.services import freezing
 from app.meetings.signing import services as signing
-from app.meetings.signing.queries import attested_document
+from app.meetings.signing.queries import find_attested_document
 from app.site.archive import services
 from app.site.archive.services.papers import bundles
 from tests.factories import cycle, immediately
@@ -30,7 +30,7 @@ from tests.support import tampering
 from tests.support.second_factor import code_for, strong
 
 E = "{https://DILCIS.eu/XML/ERMS}"
-WANTED = WantedCorrection.of(
+WANTED = CorrectionRequest.of(
     "den 31 mars 2017", "den 31 maj 2017", "Slutdagen blev fel när det skrevs."
 )
 PNG = b"\x89PNG\r\n\x1a\n" + b"\0" * 20
@@ -39,10 +39,10 @@ PNG = b"\x89PNG\r\n\x1a\n" + b"\0" * 20
 def correct(session, world, meeting):
     chair = world.actor(world.chair, Role.CHAIR)
     number = immediately.the_paragraph(session, meeting).number
-    prepared = corrections.prepare(
+    prepared = corrections.prepare_correction(
         session, actor=chair, meeting=meeting, number=number, wanted=WANTED
     )
-    return corrections.correct(
+    return corrections.sign_correction(
         session,
         actor=chair,
         meeting=meeting,
@@ -100,7 +100,7 @@ def decide_per_capsulam(session, world):
 @pytest.fixture
 def year(db_session, world):
     meeting, _ = immediately.attested(db_session, world)
-    version = freezing.freeze(db_session, actor=cycle.office(world), meeting=meeting)
+    version = freezing.freeze_minutes(db_session, actor=cycle.office(world), meeting=meeting)
     on_paper(db_session, world, meeting, version)
     correct(db_session, world, meeting)
     decide_per_capsulam(db_session, world)
@@ -155,7 +155,7 @@ def test_an_outside_signature_goes_with_what_it_signs(db_session, world):
             content=f"<underskrift nummer='{number}'/>".encode(),
         )
         db_session.flush()
-        minutes.sign(
+        minutes.sign_version(
             db_session,
             actor=None,
             version_id=version.id,
@@ -191,7 +191,7 @@ def test_minutes_attested_before_there_were_documents_with_signatures_get_one(
     services.prepare(2016)
 
     db_session.expire_all()
-    assert attested_document(db_session, version.id) is not None
+    assert find_attested_document(db_session, version.id) is not None
 
 
 def test_a_correction_is_dated_by_the_swedish_day(db_session, world, clock):

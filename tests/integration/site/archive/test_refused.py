@@ -136,7 +136,9 @@ def test_rule_unl_a_voided_version_stays_voided(db_session, world):
     from app.meetings.minutes import services as minutes
 
     meeting, _ = cycle.frozen(db_session, world)
-    minutes.unlock(db_session, actor=cycle.office(world), meeting=meeting, reason="Fel namn")
+    minutes.unlock_minutes(
+        db_session, actor=cycle.office(world), meeting=meeting, reason="Fel namn"
+    )
     db_session.commit()
 
     assert refused(db_session, "UPDATE minutes_version SET voided_at = NULL, void_reason = ''")

@@ -73,7 +73,9 @@ def test_an_attachment_leaves_a_submitted_application_and_its_word_document(
     meeting = meetings.create_meeting(db_session, world)
     item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Ansökan")
     papers = [("Ansökan", submission.file_version_id, "")]
-    annexes.add_stored(db_session, actor=director, meeting=meeting, item_id=item.id, papers=papers)
+    annexes.attach_stored_files(
+        db_session, actor=director, meeting=meeting, item_id=item.id, papers=papers
+    )
     summons = meetings.send_summons(db_session, world, meeting)
     db_session.commit()
     assert {"application_submission.content", "word files"} <= traces.find_traces(NAME)
@@ -109,7 +111,7 @@ def test_an_annex_leaves_the_summons_the_packet_the_copies_and_the_emails(
     # What LibreOffice and the worker would have made of it.
     pdf = b"%PDF-1.4 " + CERTIFICATE
     db_session.add(PdfCopy(source_sha256=file.sha256, pdf_sha256=get_storage().put(pdf + b"copy")))
-    packet = packets.ask(db_session, actor=director, meeting=meeting)
+    packet = packets.request_packet(db_session, actor=director, meeting=meeting)
     names = {"kind": "handlingspaket", "title": "Paket", "filename": "Paket.pdf", "media_type": PDF}
     stored = files.store(db_session, actor=None, content=pdf, **names)
     packet.state, packet.file_version, packet.finished_at = JobState.DONE, stored, stored.created_at

@@ -58,7 +58,7 @@ def next_paragraph(session) -> int:
 
 
 def page_of(session) -> str:
-    return f"/tidigare-protokoll/{legacy_minutes.listed(session)[0].id}"
+    return f"/tidigare-protokoll/{legacy_minutes.list_minutes(session)[0].id}"
 
 
 def decisions_on(page) -> list[str]:
@@ -103,7 +103,7 @@ def test_the_same_file_is_kept_once_and_a_signed_copy_beside_it(db_session, offi
     second = import_minutes(office, SIGNED, **{"0.last_number": "9"})
 
     assert next_paragraph(db_session) == 10
-    assert len(legacy_minutes.listed(db_session)) == 1
+    assert len(legacy_minutes.list_minutes(db_session)) == 1
     assert len(files_on(office.get(page_of(db_session)))) == 2
     assert take_back(office, first).status_code == 422
     take_back(office, second)
@@ -157,7 +157,7 @@ def test_rule_o3_a_secret_paragraph_stays_in_the_file_which_the_board_does_not_g
         return ["Lön" in who.get(one).words for one in pages]
 
     assert reads_wages(member) == [True] * 3
-    (minutes,) = legacy_minutes.of_year(db_session, 2025)
+    (minutes,) = legacy_minutes.list_minutes_of_year(db_session, 2025)
     mark = Confidentiality("39 kap. 2 § OSL", "Förbundet", date(2025, 3, 4))
     register_services.mark_case(
         db_session, actor=None, case_id=minutes.case_id, serial=1, mark=mark
@@ -245,7 +245,7 @@ def test_a_decision_is_one_only_while_somebody_has_ticked_it(
     address = page_of(db_session)
 
     def list_decisions():
-        return [row.clauses for row in legacy_minutes.decisions(db_session, 2025)]
+        return [row.clauses for row in legacy_minutes.list_decisions(db_session, 2025)]
 
     assert list_decisions() == [("att utse Bo",), ()]
     first, second = (f"{address}/paragraf/{number}" for number in (1, 2))
@@ -259,7 +259,7 @@ def test_a_decision_is_one_only_while_somebody_has_ticked_it(
     office.post(first, data={k: v for k, v in office.get(first).form().items() if k != "confirmed"})
     assert list_decisions() == [(), ("Lokalen hyrs.",)]
 
-    (minutes,) = legacy_minutes.of_year(db_session, 2025)
+    (minutes,) = legacy_minutes.list_minutes_of_year(db_session, 2025)
     actions = [entry.action for entry in audit_log.list_entries(db_session, minutes.case)]
     assert actions.count("earlier.corrected") == 2
     auditor = new_client()
@@ -296,7 +296,7 @@ def test_rule_num_a_paragraph_that_was_given_here_is_refused(db_session, clock, 
     )
 
     assert "§ 2 har redan getts i Klubba, i Styrelsen" in refused.words
-    assert legacy_minutes.listed(db_session) == []
+    assert legacy_minutes.list_minutes(db_session) == []
 
 
 def test_the_years_archive_has_the_file_as_it_came(db_session, office, tmp_path):
@@ -396,7 +396,12 @@ def test_two_meetings_of_a_day_stay_two_and_a_number_outside_any_series_is_kept(
 
     numbers = [case.number for case in register.list_unvoided_cases(db_session)]
     assert numbers == ["Protokoll 2025-02-14", "Protokoll 2025-02-14 (2)", "A"]
-    assert legacy_minutes.cited(db_session, [day := date(2025, 2, 14)])[day, 2].heading == "Val"
+    assert (
+        legacy_minutes.map_decisions_by_citation(db_session, [day := date(2025, 2, 14)])[
+            day, 2
+        ].heading
+        == "Val"
+    )
 
 
 def test_an_old_register_does_not_change_how_this_years_cases_are_numbered(db_session, office):

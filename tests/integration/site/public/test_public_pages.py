@@ -11,7 +11,7 @@ from app.kernel.core import clock as now
 from app.kernel.core.actor import Role
 from app.kernel.http.ui import full_date, long_date
 from app.meetings.corrections import services as corrections
-from app.meetings.corrections.domain import WantedCorrection
+from app.meetings.corrections.domain import CorrectionRequest
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
 from tests.integration.funding.rulings.test_revisions import (
@@ -176,16 +176,16 @@ def test_rule_gdpr_a_masked_amount_is_told_by_no_other_way(client, granted, publ
 def test_a_line_says_that_its_paragraph_is_corrected(
     client, db_session, world, granted, meeting, publish
 ):
-    wanted = WantedCorrection.of("Ansökan om medfinansiering", "Ansökan om medel", "Fel rubrik.")
+    wanted = CorrectionRequest.of("Ansökan om medfinansiering", "Ansökan om medel", "Fel rubrik.")
     about = {
         "actor": world.actor(world.chair, Role.CHAIR),
         "meeting": meeting,
         "number": int(granted.paragraph_label.removeprefix("§ ")),
         "wanted": wanted,
     }
-    sha256 = corrections.prepare(db_session, **about).sha256
+    sha256 = corrections.prepare_correction(db_session, **about).sha256
     signed = strong(db_session, world.chair, PASSWORD)
-    corrections.correct(db_session, **about, sha256=sha256, strong=signed)
+    corrections.sign_correction(db_session, **about, sha256=sha256, strong=signed)
     publish()
 
     assert client.get("/beslut").words.count("Paragrafen har rättats") == 1

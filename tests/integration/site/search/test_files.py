@@ -156,7 +156,7 @@ def test_a_later_mark_hides_an_annex_from_members(db_session, world, office, as_
 
 def test_earlier_minutes_without_paragraphs_are_found_by_their_body(db_session, world, as_user):
     content, member = office_files.word("Beslut om växthuset"), as_user(world.board_users[3])
-    minutes = legacy_minutes.keep(
+    minutes = legacy_minutes.import_minutes(
         db_session,
         actor=None,
         body_id=world.board.id,

@@ -8,14 +8,14 @@ from app.association.organisation.domain import Charter
 from app.kernel.text.cleaning import split_att_clauses
 from app.meetings.agenda.domain import ItemDetails, ItemKind, StandingPart
 from app.meetings.agenda.domain.agenda import (
-    clean_heading,
-    election_words,
-    item_labels,
-    moved,
-    place_of_new,
-    standing_items,
-    standing_of,
-    usual_proposal,
+    build_standing_items,
+    classify_standing_heading,
+    compute_item_labels,
+    default_proposal,
+    describe_election,
+    index_for_new_item,
+    move_in_order,
+    strip_heading_number,
 )
 
 
@@ -34,14 +34,14 @@ from app.meetings.agenda.domain.agenda import (
     ],
 )
 def test_the_charters_lines_are_understood(heading, standing):
-    assert standing_of(heading) is standing
+    assert classify_standing_heading(heading) is standing
 
 
 def test_the_usual_fixed_items_get_their_usual_kinds_and_proposals():
     charter = Charter()
     lines = f"{charter.opening_items}\n\n{charter.closing_items}"
 
-    items = standing_items(lines, "den 18 november 2016")
+    items = build_standing_items(lines, "den 18 november 2016")
 
     assert [(i.heading, i.kind, i.clauses) for i in items] == [
         ("Sammanträdet öppnas", ItemKind.INFORMATION, ()),
@@ -62,13 +62,13 @@ def test_the_usual_fixed_items_get_their_usual_kinds_and_proposals():
 
 
 def test_an_own_fixed_item_is_for_decision():
-    (item,) = standing_items("Ekonomisk uppföljning", "")
+    (item,) = build_standing_items("Ekonomisk uppföljning", "")
 
     assert item.kind is ItemKind.DECISION
 
 
 def test_the_first_meeting_names_no_day_for_earlier_minutes():
-    assert usual_proposal(StandingPart.PREVIOUS_MINUTES, "") == (
+    assert default_proposal(StandingPart.PREVIOUS_MINUTES, "") == (
         "lägga föregående protokoll till handlingarna",
     )
 
@@ -93,30 +93,30 @@ def test_empty_att_satser_are_dropped():
 
 
 def test_items_are_numbered_from_one_and_subordinate_ones_lettered():
-    assert item_labels([False, False, True, True, False]) == ("1", "2", "2 a", "2 b", "3")
+    assert compute_item_labels([False, False, True, True, False]) == ("1", "2", "2 a", "2 b", "3")
 
 
 def test_a_subordinate_item_with_nothing_above_gets_a_number():
-    assert item_labels([True, True]) == ("1", "1 a")
+    assert compute_item_labels([True, True]) == ("1", "1 a")
 
 
 def test_letters_go_on_after_z():
-    assert item_labels([False] + [True] * 28)[-2:] == ("1 aa", "1 ab")
+    assert compute_item_labels([False] + [True] * 28)[-2:] == ("1 aa", "1 ab")
 
 
 def test_a_new_item_goes_before_the_fixed_ones_at_the_end():
     headings = ["Sammanträdet öppnas", "Ansökan", "Informationsärenden", "övriga frågor"]
 
-    assert place_of_new(headings, ["Informationsärenden", "Övriga frågor"]) == 2
+    assert index_for_new_item(headings, ["Informationsärenden", "Övriga frågor"]) == 2
 
 
 def test_a_new_item_goes_last_when_nothing_is_fixed_at_the_end():
-    assert place_of_new(["A", "Övriga frågor", "B"], ["Övriga frågor"]) == 3
-    assert place_of_new([], ["Övriga frågor"]) == 0
+    assert index_for_new_item(["A", "Övriga frågor", "B"], ["Övriga frågor"]) == 3
+    assert index_for_new_item([], ["Övriga frågor"]) == 0
 
 
 def test_a_new_item_goes_before_a_single_fixed_one():
-    assert place_of_new(["A", "Övriga frågor"], ["Övriga frågor"]) == 1
+    assert index_for_new_item(["A", "Övriga frågor"], ["Övriga frågor"]) == 1
 
 
 @pytest.mark.parametrize(
@@ -124,21 +124,23 @@ def test_a_new_item_goes_before_a_single_fixed_one():
     [(-1, (2, 1, 3)), (1, (1, 3, 2)), (-9, (2, 1, 3)), (9, (1, 3, 2)), (0, (1, 2, 3))],
 )
 def test_an_item_moves_as_far_as_it_goes(step, order):
-    assert moved([1, 2, 3], 2, step) == order
+    assert move_in_order([1, 2, 3], 2, step) == order
 
 
 def test_an_election_says_what_how_many_and_for_what_term():
     assert (
-        election_words(ItemDetails(None, "revisorer", 2, "för 2018"))
+        describe_election(ItemDetails(None, "revisorer", 2, "för 2018"))
         == "Väljs: två revisorer, för 2018"
     )
-    assert election_words(ItemDetails(None, "delegater", 15, "")) == "Väljs: 15 delegater"
-    assert election_words(ItemDetails(None, "ombud till NNS", 1, "")) == "Väljs: ett ombud till NNS"
+    assert describe_election(ItemDetails(None, "delegater", 15, "")) == "Väljs: 15 delegater"
     assert (
-        election_words(ItemDetails(None, "ordförande", None, "för 2018"))
+        describe_election(ItemDetails(None, "ombud till NNS", 1, "")) == "Väljs: ett ombud till NNS"
+    )
+    assert (
+        describe_election(ItemDetails(None, "ordförande", None, "för 2018"))
         == "Väljs: ordförande, för 2018"
     )
-    assert election_words(ItemDetails(None, "", 2, "för 2018")) == ""
+    assert describe_election(ItemDetails(None, "", 2, "för 2018")) == ""
 
 
 @pytest.mark.parametrize(
@@ -160,4 +162,4 @@ def test_an_election_says_what_how_many_and_for_what_term():
     ],
 )
 def test_a_heading_keeps_no_number_of_its_own(typed, kept):
-    assert clean_heading(typed) == kept
+    assert strip_heading_number(typed) == kept

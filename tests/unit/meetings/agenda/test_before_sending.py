@@ -7,8 +7,8 @@ from datetime import date, time
 import pytest
 
 from app.meetings.agenda.domain import MeetingState
-from app.meetings.agenda.domain.changes import change_sentences, since_read
-from app.meetings.agenda.domain.journey import AgendaFacts, ItemFacts, before_sending
+from app.meetings.agenda.domain.changes import describe_changes, mark_changes_since_read
+from app.meetings.agenda.domain.journey import AgendaFacts, ItemFacts, check_before_sending
 
 
 def facts(**values):
@@ -26,7 +26,7 @@ def facts(**values):
 
 
 def found(**values):
-    return [(lack.text, lack.place, lack.kind) for lack in before_sending(facts(**values))]
+    return [(lack.text, lack.place, lack.kind) for lack in check_before_sending(facts(**values))]
 
 
 def test_a_whole_summons_in_time_lacks_nothing():
@@ -87,14 +87,14 @@ def test_items_are_marked_for_the_one_who_has_read_an_earlier_summons():
         ],
     }
 
-    news = since_read(old, now)
+    news = mark_changes_since_read(old, now)
 
     assert [item["andrad"] for item in news["arenden"]] == [
         "",
         "Ändrat sedan du läste",
         "Nytt sedan du läste",
     ]
-    assert change_sentences(old, now) == [
+    assert describe_changes(old, now) == [
         "Ärende 2, B2: rubriken är ändrad.",
         "Ärende 3, C, är nytt.",
     ]

@@ -6,7 +6,7 @@ import copy
 
 import pytest
 
-from app.meetings.agenda.domain.changes import change_sentences, mark_changes
+from app.meetings.agenda.domain.changes import describe_changes, mark_changes
 
 OLD = {
     "tid": {
@@ -32,7 +32,7 @@ def new():
 
 
 def test_nothing_changed_says_nothing(new):
-    assert change_sentences(OLD, new) == []
+    assert describe_changes(OLD, new) == []
     assert mark_changes(OLD, new) == {}
 
 
@@ -41,14 +41,14 @@ def test_a_new_item_is_marked_and_the_numbers_after_it_are_no_change(new):
     new["arenden"][3]["nr"] = "4"
 
     assert mark_changes(OLD, new) == {4: "Nytt"}
-    assert change_sentences(OLD, new) == ["Ärende 3, Budget, är nytt."]
+    assert describe_changes(OLD, new) == ["Ärende 3, Budget, är nytt."]
 
 
 def test_a_changed_item_says_what_is_changed(new):
     new["arenden"][1] |= {"att": ["avslå"], "bilagor": [{"nr": "1"}]}
 
     assert mark_changes(OLD, new) == {2: "Ändrat"}
-    assert change_sentences(OLD, new) == [
+    assert describe_changes(OLD, new) == [
         "Ärende 2, Ansökan: förslaget till beslut och bilagorna är ändrade."
     ]
 
@@ -68,7 +68,7 @@ def test_a_changed_item_says_what_is_changed(new):
 def test_each_part_is_named_in_its_own_words(new, part, value, words):
     new["arenden"][1][part] = value
 
-    (sentence,) = change_sentences(OLD, new)
+    (sentence,) = describe_changes(OLD, new)
 
     assert sentence.endswith(f": {words}.")
 
@@ -76,20 +76,20 @@ def test_each_part_is_named_in_its_own_words(new, part, value, words):
 def test_an_item_that_was_taken_off_is_told(new):
     del new["arenden"][1]
 
-    assert change_sentences(OLD, new) == ["Ärendet Ansökan har utgått."]
+    assert describe_changes(OLD, new) == ["Ärendet Ansökan har utgått."]
 
 
 def test_another_order_is_told_once(new):
     new["arenden"].reverse()
 
-    assert change_sentences(OLD, new) == ["Ärendena tas upp i en annan ordning."]
+    assert describe_changes(OLD, new) == ["Ärendena tas upp i en annan ordning."]
 
 
 def test_another_time_and_place_are_told_with_the_earlier_ones(new):
     new["tid"] |= {"dag": "måndag den 27 februari 2017", "plats": "Norsjö", "lank": "https://a.b"}
     new["tid"] |= {"klockslag": "kl. 10.00–12.00", "detaljer": "Lunch"}
 
-    assert change_sentences(OLD, new) == [
+    assert describe_changes(OLD, new) == [
         (
             "Sammanträdet är flyttat till måndag den 27 februari 2017 "
             "(tidigare fredag den 24 februari 2017)."
@@ -104,4 +104,4 @@ def test_another_time_and_place_are_told_with_the_earlier_ones(new):
 def test_others_being_called_is_told(new):
     new["ledamoter"].append({"text": "Ann Edvall"})
 
-    assert change_sentences(OLD, new) == ["Uppgifterna om vilka som är sammankallade är ändrade."]
+    assert describe_changes(OLD, new) == ["Uppgifterna om vilka som är sammankallade är ändrade."]

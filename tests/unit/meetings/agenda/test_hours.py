@@ -7,7 +7,7 @@ from datetime import date, time
 import pytest
 
 from app.kernel.core.errors import DomainError
-from app.meetings.agenda.domain import Hours, minutes_after
+from app.meetings.agenda.domain import Hours, minutes_between
 
 DAY, NEXT = date(2017, 2, 24), date(2017, 2, 25)
 
@@ -48,9 +48,9 @@ def test_a_meeting_that_ends_before_it_begins_or_much_later_is_refused(ends_at, 
 
 
 def test_a_time_just_before_another_is_not_the_night_after():
-    assert minutes_after(time(9), time(10)) == 60
-    assert minutes_after(time(23), time(0, 30)) == 90
-    assert minutes_after(time(9), time(8)) is None
+    assert minutes_between(time(9), time(10)) == 60
+    assert minutes_between(time(23), time(0, 30)) == 90
+    assert minutes_between(time(9), time(8)) is None
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,13 @@ from datetime import date, time
 import pytest
 
 from app.meetings.agenda.domain import ItemKind, MeetingEvent, MeetingState
-from app.meetings.agenda.domain.journey import AgendaFacts, ItemFacts, lacks, next_step, steps
+from app.meetings.agenda.domain.journey import (
+    AgendaFacts,
+    ItemFacts,
+    build_steps,
+    check_before_meeting,
+    next_step,
+)
 
 S, E = MeetingState, MeetingEvent
 LABELS = [
@@ -23,12 +29,12 @@ LABELS = [
 
 
 def steps_of(state, taken=None, days=7):
-    return steps(
+    return build_steps(
         state,
         planned_on=date(2016, 12, 12),
         held_on=date(2017, 2, 24),
         summons_days=days,
-        taken=taken or {},
+        event_days=taken or {},
     )
 
 
@@ -118,14 +124,14 @@ def test_a_cancelled_meeting_keeps_what_was_done_and_skips_the_rest():
 
 @pytest.mark.parametrize("state", list(S))
 def test_the_office_has_a_next_step_until_the_end(state):
-    found = next_step(state, office=True)
+    found = next_step(state, is_office=True)
 
     assert (found is None) is (state in {S.FINAL, S.CANCELLED})
 
 
 @pytest.mark.parametrize("state", list(S))
 def test_readers_are_never_sent_to_the_offices_pages(state):
-    found = next_step(state, office=False)
+    found = next_step(state, is_office=False)
 
     office_only = {"meetings.agenda", "minutes.attendance", "minutes.edit"}
     assert found is None or found.endpoint not in office_only
@@ -150,65 +156,68 @@ def facts(**values):
 
 
 def test_nothing_is_missing_in_a_whole_agenda_in_time():
-    assert lacks(facts()) == ()
+    assert check_before_meeting(facts()) == ()
 
 
 def test_a_decision_item_without_proposal_is_only_a_warning():
-    (lack,) = lacks(facts(items=[item(9), item(10, has_proposal=False)]))
+    (lack,) = check_before_meeting(facts(items=[item(9), item(10, has_proposal=False)]))
 
     assert lack.text == "Ärende 10 har inget förslag till beslut"
     assert (lack.place, lack.kind) == ("item:10", "warning")
 
 
 def test_information_needs_no_proposal():
-    assert lacks(facts(items=[item(1, kind=ItemKind.INFORMATION, has_proposal=False)])) == ()
+    assert (
+        check_before_meeting(facts(items=[item(1, kind=ItemKind.INFORMATION, has_proposal=False)]))
+        == ()
+    )
 
 
 def test_an_empty_agenda_and_no_members_must_be_put_right():
-    found = lacks(facts(items=[], regulars=0))
+    found = check_before_meeting(facts(items=[], regulars=0))
 
     assert {lack.kind for lack in found} == {"missing"}
     assert [lack.place for lack in found] == ["seats", "agenda"]
 
 
 def test_only_fixed_items_is_a_warning():
-    (lack,) = lacks(facts(items=[item(1, fixed=True)]))
+    (lack,) = check_before_meeting(facts(items=[item(1, fixed=True)]))
 
     assert lack.text == "Dagordningen har bara de fasta ärendena"
 
 
 @pytest.mark.parametrize(("number", "words"), [(1, "En person saknar"), (2, "2 personer saknar")])
 def test_those_without_an_address_get_it_on_paper(number, words):
-    (lack,) = lacks(facts(without_address=[(4, "Rut Boman")] * number))
+    (lack,) = check_before_meeting(facts(without_address=[(4, "Rut Boman")] * number))
 
     assert lack.text.startswith(words)
 
 
 def test_rule_sum_a_late_summons_is_said_with_its_last_day():
-    (lack,) = lacks(facts(today=date(2017, 2, 18)))
+    (lack,) = check_before_meeting(facts(today=date(2017, 2, 18)))
 
     assert (lack.kind, lack.text) == ("late", "Kallelsen skulle ha skickats senast 2017-02-17")
 
 
 def test_a_sent_summons_is_not_late_but_may_be_out_of_date():
     sent = facts(state=S.SUMMONED, today=date(2017, 2, 20))
-    assert lacks(sent) == ()
+    assert check_before_meeting(sent) == ()
 
-    (lack,) = lacks(facts(state=S.SUMMONED, changed_since=True))
+    (lack,) = check_before_meeting(facts(state=S.SUMMONED, changed_since=True))
     assert lack.place == "summons"
 
 
 def test_without_the_rules_of_procedure_nothing_is_late():
-    assert lacks(facts(today=date(2017, 2, 23), summons_days=None)) == ()
+    assert check_before_meeting(facts(today=date(2017, 2, 23), summons_days=None)) == ()
 
 
 def test_once_the_meeting_began_the_agenda_lacks_nothing():
-    assert lacks(facts(state=S.IN_SESSION, items=[], regulars=0)) == ()
+    assert check_before_meeting(facts(state=S.IN_SESSION, items=[], regulars=0)) == ()
 
 
 def test_an_election_that_does_not_say_what_it_is_to_is_a_warning():
     election = ItemFacts(7, "7", ItemKind.ELECTION, has_proposal=False, elects=False)
 
     assert "Ärende 7 säger inte vad valet gäller" in [
-        lack.text for lack in lacks(facts(items=[election]))
+        lack.text for lack in check_before_meeting(facts(items=[election]))
     ]

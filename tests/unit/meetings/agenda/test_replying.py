@@ -12,14 +12,14 @@ from hypothesis import strategies as st
 from app.meetings.agenda.domain import MeetingState, ReplyAnswer
 from app.meetings.agenda.domain.replying import (
     COMING,
-    Called,
     Forecast,
-    Shift,
-    forecast,
-    may_answer,
+    SubstituteChanges,
+    SummonedPerson,
+    accepts_replies,
+    compute_substitute_changes,
+    forecast_quorum,
+    is_quorum_at_risk,
     next_substitute,
-    shift,
-    worries,
 )
 
 YES, FAR, NO = ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE, ReplyAnswer.ABSENT
@@ -27,11 +27,11 @@ DAY = date(2017, 2, 24)
 
 
 def regular(number, member=None, answer=None):
-    return Called(number, regular=True, member_id=member, order=number, answer=answer)
+    return SummonedPerson(number, regular=True, member_id=member, order=number, answer=answer)
 
 
 def substitute(number, member=None, answer=None, serves_for=None):
-    return Called(
+    return SummonedPerson(
         number,
         regular=False,
         substitute=True,
@@ -65,7 +65,7 @@ class TestWhoIsNext:
     def test_regulars_and_the_invited_are_never_asked_to_serve(self):
         away = regular(1, answer=NO)
 
-        assert next_substitute([away, regular(2), Called(20, regular=False)], away) is None
+        assert next_substitute([away, regular(2), SummonedPerson(20, regular=False)], away) is None
 
     def test_without_members_only_the_order_of_call_counts(self):
         away = regular(1, answer=NO)
@@ -75,7 +75,10 @@ class TestWhoIsNext:
 
 class TestShift:
     def test_nobody_is_asked_while_nobody_is_away(self):
-        assert shift([regular(1, 7, YES), regular(2), substitute(11, 7)]) == Shift()
+        assert (
+            compute_substitute_changes([regular(1, 7, YES), regular(2), substitute(11, 7)])
+            == SubstituteChanges()
+        )
 
     def test_rule_sub_a_substitutes_no_passes_the_question_on(self):
         people = [
@@ -84,25 +87,31 @@ class TestShift:
             substitute(12, 8),
         ]
 
-        assert shift(people) == Shift(asked=((12, 1),), released=((11, 1),))
+        assert compute_substitute_changes(people) == SubstituteChanges(
+            asked=((12, 1),), released=((11, 1),)
+        )
 
     def test_a_regular_who_comes_after_all_releases_the_substitute(self):
         people = [regular(1, 7, YES), substitute(11, 7, answer=YES, serves_for=1)]
 
-        assert shift(people) == Shift(released=((11, 1),))
+        assert compute_substitute_changes(people) == SubstituteChanges(released=((11, 1),))
 
     def test_a_released_substitute_can_be_asked_for_another_at_once(self):
         people = [regular(1, 7, YES), regular(2, 7, NO), substitute(11, 7, serves_for=1)]
 
-        assert shift(people) == Shift(asked=((11, 2),), released=((11, 1),))
-
-    def test_with_nobody_left_the_regular_is_unserved(self):
-        assert shift([regular(1, 7, NO), regular(2, 7, NO), substitute(11, 7)]) == Shift(
-            asked=((11, 1),), unserved=(2,)
+        assert compute_substitute_changes(people) == SubstituteChanges(
+            asked=((11, 2),), released=((11, 1),)
         )
 
+    def test_with_nobody_left_the_regular_is_unserved(self):
+        assert compute_substitute_changes(
+            [regular(1, 7, NO), regular(2, 7, NO), substitute(11, 7)]
+        ) == SubstituteChanges(asked=((11, 1),), unserved=(2,))
+
     def test_somebody_whose_regular_is_no_longer_called_is_released(self):
-        assert shift([substitute(11, 7, serves_for=1)]) == Shift(released=((11, 1),))
+        assert compute_substitute_changes([substitute(11, 7, serves_for=1)]) == SubstituteChanges(
+            released=((11, 1),)
+        )
 
 
 answers = st.sampled_from([None, YES, FAR, NO])
@@ -142,7 +151,7 @@ def applied(people, found):
 
 @given(bodies())
 def test_rule_sub_after_the_shift_everybody_away_has_a_substitute_or_none_is_left(people):
-    found = shift(people)
+    found = compute_substitute_changes(people)
     after = applied(people, found)
 
     served = [one.serves_for for one in after if one.serves_for is not None]
@@ -157,15 +166,15 @@ def test_rule_sub_after_the_shift_everybody_away_has_a_substitute_or_none_is_lef
 
 @given(bodies())
 def test_the_same_answers_never_ask_or_release_anybody_twice(people):
-    again = shift(applied(people, shift(people)))
+    again = compute_substitute_changes(applied(people, compute_substitute_changes(people)))
 
     assert (again.asked, again.released) == ((), ())
 
 
 @given(bodies(), st.integers(0, 12))
 def test_the_forecast_counts_each_seat_once(people, seats):
-    after = applied(people, shift(people))
-    found = forecast(after, seats)
+    after = applied(people, compute_substitute_changes(people))
+    found = forecast_quorum(after, seats)
 
     regulars = sum(one.regular for one in after)
     assert found.coming + found.silent <= regulars <= found.seats
@@ -181,8 +190,8 @@ def test_the_forecast_says_it_in_a_sentence():
         substitute(11, answer=FAR, serves_for=5),
     ]
 
-    assert forecast(people, 9).text == "inte beslutsför än: 4 av 9 har svarat att de kommer"
-    assert forecast(served, 0).text == "5 av 8 har svarat att de kommer, beslutsför"
+    assert forecast_quorum(people, 9).text == "inte beslutsför än: 4 av 9 har svarat att de kommer"
+    assert forecast_quorum(served, 0).text == "5 av 8 har svarat att de kommer, beslutsför"
     assert Forecast(1, 9, 2).text == "inte beslutsför: 1 av 9 har svarat att de kommer"
 
 
@@ -196,13 +205,13 @@ def test_the_forecast_says_it_in_a_sentence():
     ],
 )
 def test_the_office_is_worried_when_the_day_is_near_or_it_cannot_be_reached(found, today, worried):
-    assert worries(found, DAY, today) is worried
+    assert is_quorum_at_risk(found, DAY, today) is worried
 
 
 @pytest.mark.parametrize("state", list(MeetingState))
 def test_answers_are_taken_from_the_summons_until_the_meeting_opens(state):
-    assert may_answer(state, DAY, DAY) is (state is MeetingState.SUMMONED)
-    assert not may_answer(state, DAY, date(2017, 2, 25))
+    assert accepts_replies(state, DAY, DAY) is (state is MeetingState.SUMMONED)
+    assert not accepts_replies(state, DAY, date(2017, 2, 25))
 
 
 def test_coming_is_in_the_room_or_at_a_distance():

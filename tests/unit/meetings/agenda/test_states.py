@@ -14,10 +14,10 @@ from app.meetings.agenda.domain import (
     MeetingEvent,
     MeetingFacts,
     MeetingState,
-    agenda_is_shared,
-    check_link,
+    is_agenda_shared,
+    is_summons_late,
     last_summons_day,
-    summons_is_late,
+    validate_digital_link,
 )
 
 S, E = MeetingState, MeetingEvent
@@ -70,13 +70,13 @@ def test_the_agenda_is_open_until_the_meeting_begins():
 
 @pytest.mark.parametrize("link", ["", "https://mote.example/a?b=c", "http://mote.example"])
 def test_a_web_address_is_a_link(link):
-    assert check_link(link) == link
+    assert validate_digital_link(link) == link
 
 
 @pytest.mark.parametrize("link", ["mote.example", "javascript:alert(1)", "https://a b", "ftp://a"])
 def test_what_is_not_a_web_address_is_no_link(link):
     with pytest.raises(DomainError) as refusal:
-        check_link(link)
+        validate_digital_link(link)
 
     assert refusal.value.field == "digital_link"
 
@@ -85,17 +85,17 @@ class TestRuleSUM:
     """Rule SUM: the summons at least N days before the meeting."""
 
     def test_rule_sum_a_summons_on_the_last_day_is_in_time(self):
-        assert not summons_is_late(date(2017, 2, 24), date(2017, 2, 17), 7)
+        assert not is_summons_late(date(2017, 2, 24), date(2017, 2, 17), 7)
 
     def test_rule_sum_a_summons_the_day_after_the_last_is_late(self):
-        assert summons_is_late(date(2017, 2, 24), date(2017, 2, 18), 7)
+        assert is_summons_late(date(2017, 2, 24), date(2017, 2, 18), 7)
 
     def test_rule_sum_a_summons_after_the_meeting_is_late_even_with_no_days_asked(self):
-        assert summons_is_late(date(2017, 2, 24), date(2017, 2, 25), 0)
+        assert is_summons_late(date(2017, 2, 24), date(2017, 2, 25), 0)
 
     def test_rule_sum_days_are_counted_from_the_sending_to_the_meeting(self):
-        assert not summons_is_late(date(2017, 2, 24), date(2017, 2, 16), 8)
-        assert summons_is_late(date(2017, 2, 24), date(2017, 2, 16), 9)
+        assert not is_summons_late(date(2017, 2, 24), date(2017, 2, 16), 8)
+        assert is_summons_late(date(2017, 2, 24), date(2017, 2, 16), 9)
 
     def test_rule_sum_the_last_day_is_so_many_days_before(self):
         assert last_summons_day(date(2017, 2, 24), 7) == date(2017, 2, 17)
@@ -106,8 +106,8 @@ def test_rule_o5_a_draft_agenda_is_not_shared_and_a_sent_one_is(state):
     """Rule O5: before it is sent the agenda is working material."""
     drafts = {S.PLANNED, S.DRAFTING, S.CANCELLED}
 
-    assert agenda_is_shared(state, 0) is (state not in drafts)
+    assert is_agenda_shared(state, 0) is (state not in drafts)
 
 
 def test_the_agenda_of_a_meeting_that_was_cancelled_after_its_summons_stays_shared():
-    assert agenda_is_shared(S.CANCELLED, 1)
+    assert is_agenda_shared(S.CANCELLED, 1)

@@ -13,19 +13,19 @@ from app.kernel.core.days import is_day_off
 from app.meetings.calendar.domain import (
     DeadlineKind,
     DutyKind,
-    deadlines,
-    duties,
-    duty_lateness,
-    proposed_days,
-    shortcomings,
-    wheel,
+    build_duties,
+    build_wheel,
+    check_meeting_plan,
+    compute_deadlines,
+    compute_duty_status,
+    propose_meeting_days,
 )
 
 START = date(2017, 1, 1)
 
 
 def test_the_days_of_a_meeting_are_counted_from_it():
-    found = {one.kind: one.day for one in deadlines(date(2017, 2, 24), Charter())}
+    found = {one.kind: one.day for one in compute_deadlines(date(2017, 2, 24), Charter())}
 
     assert found == {
         DeadlineKind.APPLY: date(2017, 1, 13),
@@ -38,7 +38,7 @@ def test_the_days_of_a_meeting_are_counted_from_it():
 
 
 def test_a_deadline_on_a_holiday_moves_back_to_a_working_day():
-    found = {one.kind: one.day for one in deadlines(date(2018, 4, 6), Charter())}
+    found = {one.kind: one.day for one in compute_deadlines(date(2018, 4, 6), Charter())}
 
     assert found[DeadlineKind.SUMMONS] == date(2018, 3, 29)  # skärtorsdag, before the long weekend
 
@@ -46,7 +46,7 @@ def test_a_deadline_on_a_holiday_moves_back_to_a_working_day():
 def test_the_settings_of_the_association_decide_the_days():
     charter = Charter(summons_days=14, application_days=60, group_days=30)
 
-    found = {one.kind: one.day for one in deadlines(date(2017, 2, 24), charter)}
+    found = {one.kind: one.day for one in compute_deadlines(date(2017, 2, 24), charter)}
 
     assert found[DeadlineKind.SUMMONS] == date(2017, 2, 10)
     assert found[DeadlineKind.APPLY] == date(2016, 12, 23)
@@ -56,7 +56,7 @@ def test_the_settings_of_the_association_decide_the_days():
 def test_a_new_year_has_the_same_weeks_and_weekdays():
     earlier = [date(2016, 2, 26), date(2016, 11, 18)]
 
-    assert proposed_days(earlier, 2017) == {
+    assert propose_meeting_days(earlier, 2017) == {
         date(2017, 2, 24): date(2016, 2, 26),
         date(2017, 11, 17): date(2016, 11, 18),
     }
@@ -65,17 +65,17 @@ def test_a_new_year_has_the_same_weeks_and_weekdays():
 def test_what_is_planned_already_takes_the_place_of_what_lies_near_it():
     earlier = [date(2016, 2, 26), date(2016, 11, 18)]
 
-    assert list(proposed_days(earlier, 2017, [date(2017, 2, 10)])) == [date(2017, 11, 17)]
+    assert list(propose_meeting_days(earlier, 2017, [date(2017, 2, 10)])) == [date(2017, 11, 17)]
 
 
 def test_a_day_off_gives_way_to_the_nearest_working_day():
     # The Friday of week 25 is midsommarafton in 2018, the Friday of week 16 långfredagen in 2019.
-    assert list(proposed_days([date(2017, 6, 22)], 2018)) == [date(2018, 6, 21)]
-    assert list(proposed_days([date(2017, 6, 23)], 2019)) == [date(2019, 6, 20)]
+    assert list(propose_meeting_days([date(2017, 6, 22)], 2018)) == [date(2018, 6, 21)]
+    assert list(propose_meeting_days([date(2017, 6, 23)], 2019)) == [date(2019, 6, 20)]
 
 
 def test_week_53_finds_a_day_in_a_year_that_has_none():
-    assert list(proposed_days([date(2020, 12, 30)], 2021)) == [date(2021, 12, 29)]
+    assert list(propose_meeting_days([date(2020, 12, 30)], 2021)) == [date(2021, 12, 29)]
 
 
 days = st.dates(min_value=date(2015, 1, 1), max_value=date(2035, 12, 31))
@@ -83,7 +83,7 @@ days = st.dates(min_value=date(2015, 1, 1), max_value=date(2035, 12, 31))
 
 @given(st.lists(days, min_size=1, max_size=12, unique=True), st.integers(2016, 2036))
 def test_a_proposal_is_as_many_working_days_of_the_year_each_once(earlier, year):
-    found = proposed_days(earlier, year)
+    found = propose_meeting_days(earlier, year)
 
     assert sorted(found.values()) == sorted(earlier)
     assert all(day.year == year and not is_day_off(day) for day in found)
@@ -91,7 +91,7 @@ def test_a_proposal_is_as_many_working_days_of_the_year_each_once(earlier, year)
 
 @given(days, st.integers(0, 60))
 def test_deadlines_before_are_working_days_and_never_later_than_counted(held_on, summons):
-    for one in deadlines(held_on, Charter(summons_days=summons)):
+    for one in compute_deadlines(held_on, Charter(summons_days=summons)):
         if one.kind in {DeadlineKind.APPLY, DeadlineKind.GROUP, DeadlineKind.SUMMONS}:
             assert not is_day_off(one.day)
             assert one.day <= held_on
@@ -102,17 +102,17 @@ def test_deadlines_before_are_working_days_and_never_later_than_counted(held_on,
 def test_a_good_year_lacks_nothing():
     held = [date(2017, 2, 24), date(2017, 6, 16), date(2017, 10, 20), date(2017, 11, 24)]
 
-    assert shortcomings(held, 2017, START) == []
+    assert check_meeting_plan(held, 2017, START) == []
 
 
 def test_rule_f18_a_year_without_a_meeting_for_the_budget_is_pointed_out():
-    (told,) = shortcomings([date(2017, 2, 24)], 2017, START)
+    (told,) = check_meeting_plan([date(2017, 2, 24)], 2017, START)
     assert told.startswith("Inget sammanträde ligger mellan den 1 september och den 30 november")
     assert told.endswith("då budgeten för 2018 ska beslutas.")
 
 
 def test_rule_f20_a_year_without_a_meeting_for_the_annual_report_is_pointed_out():
-    assert shortcomings([date(2017, 11, 17)], 2017, START) == [
+    assert check_meeting_plan([date(2017, 11, 17)], 2017, START) == [
         (
             "Inget sammanträde ligger före den 31 mars, då årsredovisningen för 2016 ska vara "
             "upprättad."
@@ -123,7 +123,7 @@ def test_rule_f20_a_year_without_a_meeting_for_the_annual_report_is_pointed_out(
 def test_a_day_off_and_two_close_days_are_pointed_out():
     held = [date(2017, 2, 24), date(2017, 3, 6), date(2017, 6, 23), date(2017, 10, 20)]
 
-    assert shortcomings(held, 2017, START) == [
+    assert check_meeting_plan(held, 2017, START) == [
         "Den 23 juni är en helgdag eller helgdagsafton.",
         "Det är mindre än två veckor mellan den 24 februari och den 6 mars.",
     ]
@@ -132,7 +132,7 @@ def test_a_day_off_and_two_close_days_are_pointed_out():
 def test_a_saturday_is_called_a_saturday():
     days = [date(2017, 3, 4), date(2017, 10, 22), date(2017, 11, 15)]
 
-    assert shortcomings(days, 2017, START) == [
+    assert check_meeting_plan(days, 2017, START) == [
         "Den 4 mars är en lördag.",
         "Den 22 oktober är en söndag.",
     ]
@@ -141,7 +141,7 @@ def test_a_saturday_is_called_a_saturday():
 def test_what_has_been_is_not_pointed_out():
     held = [date(2017, 6, 23), date(2017, 6, 27)]
 
-    assert shortcomings(held, 2017, date(2018, 1, 1)) == []
+    assert check_meeting_plan(held, 2017, date(2018, 1, 1)) == []
 
 
 @pytest.mark.parametrize(
@@ -154,10 +154,10 @@ def test_what_has_been_is_not_pointed_out():
     ],
 )
 def test_rule_f18_the_budget_is_pointed_out_from_october_and_late_after_november(today, state):
-    budget = next(one for one in duties(2017, {}) if one.kind is DutyKind.BUDGET)
+    budget = next(one for one in build_duties(2017, {}) if one.kind is DutyKind.BUDGET)
 
     assert budget.heading == "Verksamhetsplan och budget för 2018"
-    assert duty_lateness(budget, today) == state
+    assert compute_duty_status(budget, today) == state
 
 
 @pytest.mark.parametrize(
@@ -170,21 +170,21 @@ def test_rule_f18_the_budget_is_pointed_out_from_october_and_late_after_november
     ],
 )
 def test_rule_f20_the_annual_report_is_pointed_out_in_march_and_late_after(today, state):
-    report = next(one for one in duties(2017, {}) if one.kind is DutyKind.ANNUAL_REPORT)
+    report = next(one for one in build_duties(2017, {}) if one.kind is DutyKind.ANNUAL_REPORT)
 
     assert report.heading == "Årsredovisning för 2016"
-    assert duty_lateness(report, today) == state
+    assert compute_duty_status(report, today) == state
 
 
 def test_what_is_done_is_never_late():
     done = {DutyKind.BUDGET: (date(2017, 11, 24), "§ 45")}
-    budget = next(one for one in duties(2017, done) if one.kind is DutyKind.BUDGET)
+    budget = next(one for one in build_duties(2017, done) if one.kind is DutyKind.BUDGET)
 
-    assert duty_lateness(budget, date(2018, 2, 1)) == "done"
+    assert compute_duty_status(budget, date(2018, 2, 1)) == "done"
 
 
 def test_the_wheel_begins_at_the_top_and_goes_clockwise():
-    drawn = wheel(2017, [("meeting", date(2017, 1, 1), "a"), ("duty", date(2017, 4, 2), "b")])
+    drawn = build_wheel(2017, [("meeting", date(2017, 1, 1), "a"), ("duty", date(2017, 4, 2), "b")])
 
     first, second = drawn.marks
     assert (first.x, first.y) == (200.0, 72.0)
@@ -196,18 +196,22 @@ def test_the_wheel_begins_at_the_top_and_goes_clockwise():
 def test_days_of_other_years_are_not_on_the_wheel():
     days = [("deadline", date(2016, 12, 30), "a"), ("meeting", date(2017, 2, 1), "b")]
 
-    assert [mark.label for mark in wheel(2017, days, date(2017, 5, 1)).marks] == ["b"]
-    assert wheel(2017, days, date(2017, 5, 1)).today is not None
-    assert wheel(2017, days, date(2018, 5, 1)).today is None
+    assert [mark.label for mark in build_wheel(2017, days, date(2017, 5, 1)).marks] == ["b"]
+    assert build_wheel(2017, days, date(2017, 5, 1)).today is not None
+    assert build_wheel(2017, days, date(2018, 5, 1)).today is None
 
 
 def test_two_meetings_of_a_day_are_not_close_by_mistake():
     held = [date(2017, month, 6) for month in (2, 2, 10, 10)]
 
-    assert shortcomings(held, 2017, START) == []
+    assert check_meeting_plan(held, 2017, START) == []
 
 
 def test_what_was_due_before_the_association_began_is_not_late():
-    found = duties(2017, {}, date(2017, 5, 2))
+    found = build_duties(2017, {}, date(2017, 5, 2))
 
-    assert [duty_lateness(one, date(2017, 11, 1)) for one in found] == ["earlier", "late", "due"]
+    assert [compute_duty_status(one, date(2017, 11, 1)) for one in found] == [
+        "earlier",
+        "late",
+        "due",
+    ]

@@ -8,12 +8,12 @@ import pytest
 
 from app.kernel.core.errors import DomainError
 from app.meetings.corrections.domain import (
-    LONGEST,
-    WantedCorrection,
-    check,
-    sentence,
-    texts_of,
-    title,
+    MAX_TEXT_LENGTH,
+    CorrectionRequest,
+    describe_correction,
+    format_correction_title,
+    list_paragraph_texts,
+    validate_text_correction,
 )
 
 ROW = {
@@ -27,20 +27,26 @@ ROW = {
 
 
 def test_rule_unl_what_is_wrong_has_to_stand_in_the_paragraph():
-    check(WantedCorrection.of("den 31 juni 2017", "den 30 juni 2017", "Juni har 30 dagar."), ROW)
-    check(WantedCorrection.of("med den  31 juni", "med den 30 juni", "Juni har 30 dagar."), ROW)
-    check(WantedCorrection.of("Bo Ek", "Bo Eek", "Namnet är felstavat."), ROW)
+    validate_text_correction(
+        CorrectionRequest.of("den 31 juni 2017", "den 30 juni 2017", "Juni har 30 dagar."), ROW
+    )
+    validate_text_correction(
+        CorrectionRequest.of("med den  31 juni", "med den 30 juni", "Juni har 30 dagar."), ROW
+    )
+    validate_text_correction(CorrectionRequest.of("Bo Ek", "Bo Eek", "Namnet är felstavat."), ROW)
 
     with pytest.raises(DomainError) as refused:
-        check(WantedCorrection.of("den 31 maj 2017", "den 30 juni 2017", "Fel."), ROW)
+        validate_text_correction(
+            CorrectionRequest.of("den 31 maj 2017", "den 30 juni 2017", "Fel."), ROW
+        )
 
     assert (refused.value.code, refused.value.field) == ("correction.not_said", "was")
     assert refused.value.details["label"] == "§ 62"
 
 
 def test_rule_unl_the_bare_number_of_the_paragraph_is_no_text_of_it():
-    assert "62" not in texts_of(ROW)
-    assert "§ 62" in texts_of(ROW)
+    assert "62" not in list_paragraph_texts(ROW)
+    assert "§ 62" in list_paragraph_texts(ROW)
 
 
 @pytest.mark.parametrize(
@@ -50,27 +56,29 @@ def test_rule_unl_the_bare_number_of_the_paragraph_is_no_text_of_it():
         ("Bo Ek", " ", "y", "correction.no_should_be", "should_be"),
         ("Bo Ek", "Bo  Ek", "y", "correction.same", "should_be"),
         ("Bo Ek", "Bo Eek", " ", "correction.no_reason", "reason"),
-        ("Bo Ek", "x" * (LONGEST + 1), "y", "correction.too_long", "should_be"),
-        ("x" * (LONGEST + 1), "y", "y", "correction.too_long", "was"),
+        ("Bo Ek", "x" * (MAX_TEXT_LENGTH + 1), "y", "correction.too_long", "should_be"),
+        ("x" * (MAX_TEXT_LENGTH + 1), "y", "y", "correction.too_long", "was"),
     ],
 )
 def test_rule_unl_a_rattelse_says_what_is_wrong_what_it_should_be_and_why(
     was, should_be, reason, code, field
 ):
     with pytest.raises(DomainError) as refused:
-        check(WantedCorrection.of(was, should_be, reason), ROW)
+        validate_text_correction(CorrectionRequest.of(was, should_be, reason), ROW)
 
     assert (refused.value.code, refused.value.field) == (code, field)
 
 
 def test_rule_unl_the_sentence_names_who_made_it_and_when():
-    wanted = WantedCorrection.of("31 juni", "30 juni", "Juni har 30 dagar.")
+    wanted = CorrectionRequest.of("31 juni", "30 juni", "Juni har 30 dagar.")
     made_by = "Bo Almqvist, ordförande"
 
-    told = sentence("§ 62", date(2016, 11, 18), wanted, made_by=made_by, made_on=date(2016, 12, 5))
+    told = describe_correction(
+        "§ 62", date(2016, 11, 18), wanted, made_by=made_by, made_on=date(2016, 12, 5)
+    )
 
     assert told == (
         "Rättelse av § 62 den 18 november 2016: ”31 juni” ska rätteligen vara ”30 juni”. "
         "Rättelsen är gjord av Bo Almqvist, ordförande, den 5 december 2016."
     )
-    assert title(2) == "Rättelse 2"
+    assert format_correction_title(2) == "Rättelse 2"

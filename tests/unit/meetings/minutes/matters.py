@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from app.association.register.domain.rulings import MatterRuling, Verdict
-from app.meetings.minutes.domain.decision import decide
+from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.drafts import draft_from_proposal
 from app.meetings.minutes.domain.facts import (
     BallotFacts,
@@ -65,7 +65,7 @@ def matter(*acts, proposal=POINTS, ruling=None, draft=None, **values):
         deliberation=Deliberation(tuple(motions), tuple(propositions), tuple(ballots)),
         **values,
     )
-    decision = decide(minutes(board(), paragraphs=[entered]), entered)
+    decision = compute_decision(minutes(board(), paragraphs=[entered]), entered)
     stored = replace(
         entered,
         clauses=decision.texts,

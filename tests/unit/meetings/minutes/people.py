@@ -10,7 +10,7 @@ from app.association.organisation.domain import Charter
 from app.meetings.agenda.domain import ItemKind, MeetingState
 from app.meetings.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.meetings.minutes.domain.presence import Attendee, Change
-from app.meetings.minutes.domain.terms import Capacity, ChangeKind, label
+from app.meetings.minutes.domain.terms import Capacity, ChangeKind, format_label
 
 CHAIR, VICE, KARIN, GORAN, ANNELI, ROLF, ULLA, AKE, HELENA, MAX = range(1, 11)
 _NAMES = {
@@ -72,7 +72,7 @@ def paragraph(place: int, heading: str = "Ärende", **values: Any) -> ParagraphF
         kind=values.pop("kind", ItemKind.DECISION),
         heading=heading,
         number=number,
-        label=label("§ {number}", number, 2016),
+        label=format_label("§ {number}", number, 2016),
         **values,
     )
 

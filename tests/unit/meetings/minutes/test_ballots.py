@@ -11,14 +11,14 @@ from hypothesis import strategies as st
 from app.meetings.minutes.domain.ballots import (
     abstention_sentences,
     chair_abstains_at_tie,
-    entitled,
-    introduction,
-    not_entitled,
+    compute_result,
+    describe_ballot_question,
+    has_too_many_votes,
+    list_ineligible_voters,
+    list_missing_voters,
+    list_vote_rows,
+    list_voters,
     not_taking_part_sentences,
-    result,
-    too_many,
-    vote_rows,
-    without_vote,
 )
 from app.meetings.minutes.domain.facts import (
     BallotFacts,
@@ -80,7 +80,7 @@ def at(*ballots, others=(), **values) -> MinutesFacts:
 
 
 def of(ballot, **values):
-    return result(at(ballot, **values), 1, ballot)
+    return compute_result(at(ballot, **values), 1, ballot)
 
 
 def test_rule_f15_the_simple_majority_of_the_votes_cast_decides():
@@ -129,7 +129,9 @@ def test_rule_f15_what_does_not_reach_the_majority_is_no():
     )
     alone = minutes([person(CHAIR)], paragraphs=[paragraph(1)])
     ballot = voted(YES, majority=Majority.UNANIMOUS)
-    assert "det vill säga 1 ja-röst. Kravet är uppfyllt." in result(alone, 1, ballot).sentence
+    assert (
+        "det vill säga 1 ja-röst. Kravet är uppfyllt." in compute_result(alone, 1, ballot).sentence
+    )
 
 
 def test_rule_f14_a_tie_waits_for_the_chairs_casting_vote():
@@ -178,7 +180,7 @@ def test_whoever_got_most_votes_is_elected_and_blank_slips_count_for_nobody():
         "därmed vald."
     )
     assert "2 blanka sedlar" in of(replace(ballot, abstain_count=2)).sentence
-    assert [(row.name, row.where, row.vote) for row in vote_rows(at(ballot), ballot)] == [
+    assert [(row.name, row.where, row.vote) for row in list_vote_rows(at(ballot), ballot)] == [
         ("Karin Wallmark", "Region Västerbotten", "3 röster"),
         ("Göran Lidgren", "Arbetsförmedlingen", "1 röst"),
     ]
@@ -198,18 +200,18 @@ def test_a_ballot_without_votes_decides_nothing():
 def test_a_secret_ballot_has_its_counts_and_no_names():
     ballot = slips(3, 1, 1)
     assert of(ballot).sentence.startswith("Resultat: 3 ja, 1 nej, 1 avstår.")
-    assert vote_rows(at(ballot), ballot) == []
+    assert list_vote_rows(at(ballot), ballot) == []
     assert of(slips(None, None, None)).given == 0
 
 
 def test_rule_k1_to_abstain_counts_for_neither_side_and_not_taking_part_is_no_vote():
     ballot = voted(YES, NO, NO, ABSTAINS)
     facts = at(ballot, not_taking_part=(ANNELI,))
-    assert [p.id for p in entitled(facts, 1)] == [CHAIR, VICE, KARIN, GORAN]
-    assert result(facts, 1, ballot).passed is False
+    assert [p.id for p in list_voters(facts, 1)] == [CHAIR, VICE, KARIN, GORAN]
+    assert compute_result(facts, 1, ballot).passed is False
     assert abstention_sentences(facts, 1) == ["Göran Lidgren avstår från att rösta."]
     assert not_taking_part_sentences(facts, 1) == ["Anneli Nyhlén deltar inte i beslutet."]
-    assert without_vote(facts, 1, ballot) == []
+    assert list_missing_voters(facts, 1, ballot) == []
     assert not_taking_part_sentences(at(), 1) == []
 
 
@@ -243,18 +245,18 @@ def test_only_those_who_serve_vote_k10_k12():
     )
     ballot = BallotFacts(1, votes=((KARIN, YES), (AKE, YES), (MAX, NO), (CHAIR, NO)))
     facts = at(ballot, others=people)
-    assert [p.id for p in entitled(facts, 1)] == [CHAIR, VICE, GORAN, ANNELI, AKE]
-    assert [p.id for p in not_entitled(facts, 1, ballot)] == [KARIN, MAX]
-    assert [p.id for p in without_vote(facts, 1, ballot)] == [VICE, GORAN, ANNELI]
-    assert without_vote(facts, 1, slips(1, 1)) == []
-    assert without_vote(facts, 1, election()) == []
-    assert not too_many(facts, 1, slips(3, 2))
-    assert too_many(facts, 1, slips(3, 2, 1))
+    assert [p.id for p in list_voters(facts, 1)] == [CHAIR, VICE, GORAN, ANNELI, AKE]
+    assert [p.id for p in list_ineligible_voters(facts, 1, ballot)] == [KARIN, MAX]
+    assert [p.id for p in list_missing_voters(facts, 1, ballot)] == [VICE, GORAN, ANNELI]
+    assert list_missing_voters(facts, 1, slips(1, 1)) == []
+    assert list_missing_voters(facts, 1, election()) == []
+    assert not has_too_many_votes(facts, 1, slips(3, 2))
+    assert has_too_many_votes(facts, 1, slips(3, 2, 1))
 
 
 def test_the_table_has_everybody_in_the_order_of_the_roster_with_organisation():
     ballot = BallotFacts(1, votes=((GORAN, NO), (CHAIR, YES), (KARIN, ABSTAINS)))
-    rows = vote_rows(at(ballot), ballot)
+    rows = list_vote_rows(at(ballot), ballot)
     assert [(row.name, row.where, row.vote) for row in rows] == [
         ("Ingrid Sandahl", "Skellefteå kommun", "Ja"),
         ("Karin Wallmark", "Region Västerbotten", "Avstår"),
@@ -263,20 +265,27 @@ def test_the_table_has_everybody_in_the_order_of_the_roster_with_organisation():
 
 
 def test_what_the_ballot_is_about():
-    assert introduction(at(), 1, voted(YES)) == (
+    assert describe_ballot_question(at(), 1, voted(YES)) == (
         "Votering begärs och verkställs. Ja-röst innebär bifall till förslaget; nej-röst innebär "
         "avslag på förslaget."
     )
-    assert introduction(at(), 1, slips(1, 0)).startswith("Sluten votering begärs och verkställs.")
-    assert introduction(at(), 1, BallotFacts(1)).endswith("innebär –; nej-röst innebär –.")
-    assert introduction(at(), 1, election()) == "Valet sker med slutna sedlar."
-    assert introduction(at(), 1, election(secret=False)) == "Valet sker genom öppen omröstning."
+    assert describe_ballot_question(at(), 1, slips(1, 0)).startswith(
+        "Sluten votering begärs och verkställs."
+    )
+    assert describe_ballot_question(at(), 1, BallotFacts(1)).endswith(
+        "innebär –; nej-röst innebär –."
+    )
+    assert describe_ballot_question(at(), 1, election()) == "Valet sker med slutna sedlar."
+    assert (
+        describe_ballot_question(at(), 1, election(secret=False))
+        == "Valet sker genom öppen omröstning."
+    )
 
 
 def test_own_words_label_a_side_but_do_not_say_what_was_decided():
     ballot = voted(YES, yes_means="avslag på ansökan")
 
-    assert "Ja-röst innebär avslag på ansökan;" in introduction(at(), 1, ballot)
+    assert "Ja-röst innebär avslag på ansökan;" in describe_ballot_question(at(), 1, ballot)
     assert of(ballot).sentence.endswith("beslutat att bifalla förslaget.")
 
 
@@ -293,7 +302,7 @@ choices = st.lists(st.sampled_from(Choice), min_size=1, max_size=5)
 def test_totals_sentence_and_outcome_agree_for_any_votes(given_votes, casting, majority):
     ballot = voted(*given_votes, casting=casting, majority=majority)
     found = of(ballot)
-    assert found.given == len(given_votes) <= len(entitled(at(ballot), 1))
+    assert found.given == len(given_votes) <= len(list_voters(at(ballot), 1))
     assert found.sentence.startswith(f"Resultat: {found.yes} ja, {found.no} nej")
     assert ("avstår" in found.sentence) == (found.abstains > 0)
     assert ("därmed beslutat" in found.sentence) == (found.passed is not None)
@@ -344,11 +353,15 @@ def test_voters_are_among_those_who_serve_for_any_attendance(people, place, data
     paragraphs = [paragraph(each) for each in range(1, PLACES + 1)]
     paragraphs[place - 1] = replace(paragraphs[place - 1], deliberation=held)
     facts = minutes(people, paragraphs=paragraphs)
-    may = {person.id for person in entitled(facts, place)}
+    may = {person.id for person in list_voters(facts, place)}
     assert may == set(serving) - out
-    assert not_entitled(facts, place, ballot) == without_vote(facts, place, ballot) == []
-    assert not too_many(facts, place, ballot)
-    assert result(facts, place, ballot).given == len(may) <= table.quorum(place).serving
-    assert {row.name for row in vote_rows(facts, ballot)} == {
+    assert (
+        list_ineligible_voters(facts, place, ballot)
+        == list_missing_voters(facts, place, ballot)
+        == []
+    )
+    assert not has_too_many_votes(facts, place, ballot)
+    assert compute_result(facts, place, ballot).given == len(may) <= table.quorum(place).serving
+    assert {row.name for row in list_vote_rows(facts, ballot)} == {
         person.name for person in people if person.id in may
     }

@@ -14,10 +14,10 @@ from app.meetings.agenda.domain import Hours
 from app.meetings.minutes.domain.facts import Break
 from app.meetings.minutes.domain.motions import election_clause
 from app.meetings.minutes.domain.outcomes import (
-    break_fault,
     break_sentences,
+    check_break,
     course_sentences,
-    sittings,
+    format_sitting_hours,
 )
 from tests.unit.meetings.minutes.people import board, minutes, paragraph
 
@@ -82,15 +82,15 @@ def test_closed_doors_and_adjournments_are_told_at_their_paragraph():
     ],
 )
 def test_an_adjournment_lies_within_the_meetings_times(start, end, code):
-    assert break_fault(DAY, Break(0, 0, start, end), ended=True) == code
+    assert check_break(DAY, Break(0, 0, start, end), ended=True) == code
 
 
 def test_an_adjournment_is_not_told_twice_and_an_open_meeting_has_no_end():
     others = [Break(1, 1, time(11), time(12))]
     for start, end in ((time(11, 30), time(12, 30)), (time(10), time(11, 1))):
-        fault = break_fault(DAY, Break(0, 0, start, end), ended=False, others=others)
+        fault = check_break(DAY, Break(0, 0, start, end), ended=False, others=others)
         assert fault == "break.overlaps"
-    assert not break_fault(DAY, Break(0, 0, time(12), time(23)), ended=False, others=others)
+    assert not check_break(DAY, Break(0, 0, time(12), time(23)), ended=False, others=others)
 
 
 @pytest.mark.parametrize(
@@ -105,7 +105,7 @@ def test_an_adjournment_is_not_told_twice_and_an_open_meeting_has_no_end():
 )
 def test_an_adjournment_may_come_past_midnight(start, end, code):
     night = Hours.of(date(2017, 2, 24), time(18), time(1, 30))
-    assert break_fault(night, Break(0, 0, start, end), ended=True) == code
+    assert check_break(night, Break(0, 0, start, end), ended=True) == code
 
 
 def test_a_meeting_of_two_days_says_the_hours_of_each():
@@ -116,14 +116,14 @@ def test_a_meeting_of_two_days_says_the_hours_of_each():
         closed_at=time(15),
         closed_on=date(2017, 2, 25),
     )
-    assert sittings(facts) == "kl. 10.00 till lördag den 25 februari kl. 15.00"
+    assert format_sitting_hours(facts) == "kl. 10.00 till lördag den 25 februari kl. 15.00"
 
     pause = Break(1, 1, time(16), time(9))
     facts = replace(facts, breaks=(pause,))
-    assert sittings(facts) == (
+    assert format_sitting_hours(facts) == (
         "den 24 februari kl. 10.00–16.00 och den 25 februari kl. 09.00–15.00"
     )
-    assert not break_fault(facts.hours, pause, ended=True)
+    assert not check_break(facts.hours, pause, ended=True)
     assert break_sentences(facts, 1) == [
         "Sammanträdet ajourneras kl. 16.00 till nästa dag kl. 09.00."
     ]

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from app.association.register.domain.rulings import Verdict
 from app.kernel.core.errors import DomainError
 from app.meetings.minutes.domain import motions
-from app.meetings.minutes.domain.decision import decide, list_returning, with_ruling
+from app.meetings.minutes.domain.decision import compute_decision, list_returning, with_ruling
 from app.meetings.minutes.domain.decision_checks import decision_problems
 from app.meetings.minutes.domain.drafts import RULING_KEY, draft_from_proposal
 from app.meetings.minutes.domain.endings import (
@@ -23,7 +23,7 @@ from app.meetings.minutes.domain.endings import (
     Ending,
 )
 from app.meetings.minutes.domain.options import PROPOSAL, REJECTION, TODAY, motion_of
-from app.meetings.minutes.domain.outcomes import course_words
+from app.meetings.minutes.domain.outcomes import describe_outcome
 from app.meetings.minutes.domain.questions import list_pending
 from app.meetings.minutes.domain.terms import ClauseSource, MotionKind, Outcome
 from tests.unit.meetings.minutes.matters import (
@@ -50,7 +50,7 @@ LESS = motion(1, MotionKind.AMENDMENT, keys=(RULING_KEY,), ruling=grant(200))
 
 
 def decided(*acts, **values):
-    return decide(*matter(*acts, **values))
+    return compute_decision(*matter(*acts, **values))
 
 
 def test_the_words_of_a_clause_mean_nothing():
@@ -143,7 +143,7 @@ def test_points_that_go_different_ways_come_back_each_in_its_own():
         (TABLED, (BUDGET,)),
         (BACK, (STAFF,)),
     ]
-    assert course_words(facts, paragraph) == (
+    assert describe_outcome(facts, paragraph) == (
         "En del av ärendet bordläggs till sammanträdet den 4 juni 2017. "
         "En del av ärendet återremitteras för ny beredning."
     )
@@ -231,7 +231,7 @@ def test_rule_dec_the_decision_follows_each_winner_and_returns_when_it_is_taken_
     facts, paragraph = matter(*moved, ruling=GRANT)
     acts = []
     while pending := list_pending(facts, paragraph):
-        before, earlier = decide(facts, paragraph), paragraph.deliberation
+        before, earlier = compute_decision(facts, paragraph), paragraph.deliberation
         winner, loser = data.draw(st.permutations(pending[0].sides))
         ways = [finding(winner, loser), ballot(winner, loser, 3, 2), ballot(loser, winner, 1, 4)]
         acts.append(data.draw(st.sampled_from(ways)))
@@ -239,14 +239,14 @@ def test_rule_dec_the_decision_follows_each_winner_and_returns_when_it_is_taken_
 
         facts, paragraph = matter(*moved, *acts, ruling=GRANT)
 
-        after = decide(facts, paragraph)
+        after = compute_decision(facts, paragraph)
         check_follows(before, after, pending[0], winner, paragraph)
         ruled = tuple(c.text for c in after.clauses if c.source is ClauseSource.RULING)
         is_settling = after.ruling and not after.ruling.verdict.postpones
         assert ruled == (after.ruling.clauses if is_settling else ())
-        assert decide(facts, replace(paragraph, deliberation=earlier)) == before
+        assert compute_decision(facts, replace(paragraph, deliberation=earlier)) == before
     assert {problem.code for problem in decision_problems(facts, paragraph)} <= (
-        {"freeze.ruling_missing"} if decide(facts, paragraph).standing.rejected else set()
+        {"freeze.ruling_missing"} if compute_decision(facts, paragraph).standing.rejected else set()
     )
 
 
@@ -264,7 +264,7 @@ def test_a_ruling_can_be_entered_under_an_amendment_of_a_proposal_in_words():
     acts = (amendment, finding(amendment, PROPOSAL))
     facts, paragraph = matter(*acts)
 
-    draft = with_ruling(paragraph.draft, decide(facts, paragraph), grant(175))
+    draft = with_ruling(paragraph.draft, compute_decision(facts, paragraph), grant(175))
 
     problems = decision_problems(*matter(*acts, draft=draft))
     assert [problem.code for problem in problems] == ["freeze.motion_without_ruling"]

@@ -6,11 +6,11 @@ from dataclasses import replace
 
 import pytest
 
-from app.meetings.minutes.domain.decision import decide
+from app.meetings.minutes.domain.decision import compute_decision
 from app.meetings.minutes.domain.decision_checks import (
     confirmation_problems,
     decision_problems,
-    find_query,
+    find_confirmation_query,
 )
 from app.meetings.minutes.domain.drafts import RULING_KEY, Confirmation, draft_from_proposal
 from app.meetings.minutes.domain.endings import Ending
@@ -21,7 +21,13 @@ from app.meetings.minutes.domain.facts import (
     PropositionFacts,
 )
 from app.meetings.minutes.domain.options import POINT_OF_ORDER, PROPOSAL, REJECTION, TODAY
-from app.meetings.minutes.domain.terms import BallotKind, ClauseSource, MotionKind, Outcome, Weight
+from app.meetings.minutes.domain.terms import (
+    BallotKind,
+    ClauseSource,
+    MotionKind,
+    Outcome,
+    Severity,
+)
 from tests.unit.meetings.minutes.matters import (
     POINTS,
     REFUSAL,
@@ -58,7 +64,7 @@ def test_what_nobody_opposes_needs_no_question():
     assert codes(finding(*POINT_OF_ORDER.sides)) == []
 
 
-@pytest.mark.parametrize(("ruling", "weight"), [(None, Weight.WARNING), (GRANT, Weight.ERROR)])
+@pytest.mark.parametrize(("ruling", "weight"), [(None, Severity.WARNING), (GRANT, Severity.ERROR)])
 def test_rule_k6_a_motion_that_was_never_put_stops_the_lock_where_there_is_a_ruling(ruling, weight):
     acts = (AMENDMENT, AGAINST, finding(PROPOSAL, AMENDMENT))
 
@@ -81,7 +87,7 @@ def test_rule_k6_a_motion_that_was_never_put_stops_the_lock_where_there_is_a_rul
 def test_a_question_must_name_what_was_moved(act):
     (problem,) = decision_problems(*matter(replace(AMENDMENT, withdrawn=True), act))
 
-    assert (problem.code, problem.weight) == ("freeze.question_unknown", Weight.ERROR)
+    assert (problem.code, problem.weight) == ("freeze.question_unknown", Severity.ERROR)
     assert problem.act == (act.part, 2)
 
 
@@ -172,7 +178,7 @@ def test_a_postponement_that_release_2_stored_in_free_text_is_stated_again():
 
 def is_asked(*acts, title="", **values):
     facts, paragraph = matter(*acts, **values)
-    return bool(list(confirmation_problems(paragraph, decide(facts, paragraph), title)))
+    return bool(list(confirmation_problems(paragraph, compute_decision(facts, paragraph), title)))
 
 
 def test_free_text_is_confirmed_where_a_matter_is_at_stake():
@@ -200,8 +206,8 @@ def elect(name):
 
 def test_rule_k6_an_election_is_confirmed_and_the_answer_lapses_with_another_winner():
     facts, paragraph = matter(elect("Karin Ek"))
-    decision = decide(facts, paragraph)
-    statement = find_query(paragraph, decision).statement
+    decision = compute_decision(facts, paragraph)
+    statement = find_confirmation_query(paragraph, decision).statement
     draft = replace(DRAFT, confirmation=Confirmation(decision.digest, "Helena", statement))
 
     assert is_asked(elect("Karin Ek"))

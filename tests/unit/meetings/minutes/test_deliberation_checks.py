@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import time
 
-from app.meetings.minutes.domain.acts import act_words, acts, deliberation_problems
+from app.meetings.minutes.domain.acts import check_deliberation, describe_act, list_acts
 from app.meetings.minutes.domain.facts import (
     ActKind,
     BallotFacts,
@@ -24,7 +24,7 @@ from app.meetings.minutes.domain.terms import (
     MotionKind,
     StatementKind,
 )
-from app.meetings.minutes.domain.wall import Mark, mark_of
+from app.meetings.minutes.domain.wall import ProgressMark, compute_progress_mark
 from tests.unit.meetings.minutes.people import (
     ANNELI,
     CHAIR,
@@ -48,7 +48,7 @@ def found(*others, closed_at=None, **values):
     people = board(*others)
     facts = minutes(people, paragraphs=[paragraph(1, deliberation=Deliberation(**values))])
     facts = replace(facts, closed_at=closed_at)
-    return list(deliberation_problems(facts, facts.at(1)))
+    return list(check_deliberation(facts, facts.at(1)))
 
 
 def codes(*others, **values):
@@ -132,10 +132,10 @@ def test_the_list_of_paragraphs_tells_of_ballots_and_what_is_wrong_in_them():
         happened = Deliberation(ballots=(ballot,))
         one = paragraph(1, clauses=("bevilja",), proposal=("bevilja",), deliberation=happened)
         facts = minutes(board(), paragraphs=[one])
-        return mark_of(facts, one)
+        return compute_progress_mark(facts, one)
 
-    assert mark(ALL_YES) == Mark("done", "klar, med omröstning")
-    assert mark(BallotFacts(1)) == Mark("missing", "yrkande eller omröstning")
+    assert mark(ALL_YES) == ProgressMark("done", "klar, med omröstning")
+    assert mark(BallotFacts(1)) == ProgressMark("missing", "yrkande eller omröstning")
 
 
 def test_everything_that_happened_reads_in_the_order_of_the_minutes():
@@ -157,7 +157,7 @@ def test_everything_that_happened_reads_in_the_order_of_the_minutes():
             paragraph(2, deliberation=Deliberation(not_taking_part=(ANNELI,))),
         ],
     )
-    assert [(act.word, act.part) for act in acts(facts, 1)] == [
+    assert [(act.word, act.part) for act in list_acts(facts, 1)] == [
         ("Yrkande", ActKind.MOTION),
         ("Yrkande", ActKind.MOTION),
         ("Proposition", ActKind.PROPOSITION),
@@ -165,19 +165,19 @@ def test_everything_that_happened_reads_in_the_order_of_the_minutes():
         ("Reservation", ActKind.DISSENT),
         ("Yttrande", ActKind.STATEMENT),
     ]
-    texts = [act.text for act in acts(facts, 1)]
+    texts = [act.text for act in list_acts(facts, 1)]
     assert texts[1] == "Karin Wallmark återtar sitt yrkande om bifall."
     assert "(Ingrid Sandahl ja, Östen Forsmark ja" in texts[3]
     assert texts[4] == (
         "Göran Lidgren reserverar sig mot beslutet.\nMotivering till reservationen: För dyrt."
     )
-    (mark,) = acts(facts, 2)
+    (mark,) = list_acts(facts, 2)
     assert (mark.word, mark.text, mark.part) == (
         "Deltar inte",
         "Anneli Nyhlén deltar inte i beslutet.",
         None,
     )
     other = PropositionFacts(9, "bifall", "styrelsen bifaller förslaget")
-    assert act_words(facts, 1, other) == (
+    assert describe_act(facts, 1, other) == (
         "Ordföranden ställer proposition på bifall och finner att styrelsen bifaller förslaget."
     )

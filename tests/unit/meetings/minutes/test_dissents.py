@@ -7,8 +7,8 @@ from datetime import date, time
 
 from app.meetings.minutes.domain.acts import (
     dissent_sentences,
-    in_time,
-    may_dissent,
+    is_dissent_in_time,
+    list_possible_dissenters,
     reservation_heading,
     reservation_sentences,
     statement_sentences,
@@ -52,26 +52,26 @@ def test_rule_k2_only_one_who_took_part_in_the_decision_may_dissent():
         person(MAX),
         not_taking_part=(ANNELI,),
     )
-    may = {each.id for each in may_dissent(facts, 1)}
+    may = {each.id for each in list_possible_dissenters(facts, 1)}
     assert CHAIR in may
     assert not {KARIN, GORAN, ANNELI, ROLF, MAX} & may
 
 
 def test_rule_k2_a_dissent_is_notified_while_the_meeting_goes_on():
     going_on = minutes(board())
-    assert in_time(going_on, time(15))
+    assert is_dissent_in_time(going_on, time(15))
     closed = replace(going_on, closed_at=time(14))
-    assert in_time(closed, time(14))
-    assert not in_time(closed, time(14, 1))
-    assert not in_time(closed, time(8, 59))
-    assert in_time(replace(closed, opened_at=None), time(8))
+    assert is_dissent_in_time(closed, time(14))
+    assert not is_dissent_in_time(closed, time(14, 1))
+    assert not is_dissent_in_time(closed, time(8, 59))
+    assert is_dissent_in_time(replace(closed, opened_at=None), time(8))
 
 
 def test_rule_k2_a_dissent_past_midnight_is_in_time():
     night = replace(at(), opened_at=time(18), closed_at=time(1, 30), closed_on=date(2016, 11, 19))
-    assert in_time(night, time(0, 20))
-    assert not in_time(night, time(1, 31))
-    assert not in_time(night, time(17))
+    assert is_dissent_in_time(night, time(0, 20))
+    assert not is_dissent_in_time(night, time(1, 31))
+    assert not is_dissent_in_time(night, time(17))
 
 
 def test_rule_k2_dissents_read_with_what_they_are_for():
@@ -162,5 +162,5 @@ def test_rule_k2_over_several_days_a_time_alone_is_never_late():
     days = replace(
         at(), closed_at=time(12), ends_on=date(2016, 11, 19), closed_on=date(2016, 11, 19)
     )
-    assert in_time(days, time(8))
-    assert in_time(days, time(16))
+    assert is_dissent_in_time(days, time(8))
+    assert is_dissent_in_time(days, time(16))

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 
 from app.documents.kinds import PROTOKOLL
-from app.meetings.minutes.documents import extract_context, minutes_context
+from app.meetings.minutes.documents import build_extract_context, build_minutes_context
 from app.meetings.minutes.domain.terms import ChangeKind, Ruling
 from tests.unit.meetings.minutes.people import (
     ANNELI,
@@ -52,7 +52,7 @@ def facts(*others, **values):
     ],
 )
 def test_the_heading_names_the_body_in_swedish(name, words):
-    context = minutes_context(facts(body_name=name), HEAD)
+    context = build_minutes_context(facts(body_name=name), HEAD)
 
     assert context["rubrik"].startswith(words)
 
@@ -74,7 +74,7 @@ def test_the_heading_names_the_body_in_swedish(name, words):
     ],
 )
 def test_rule_k7_the_front_page_tells_when_the_minutes_are_attested(values, words):
-    context = minutes_context(facts(**values), HEAD)
+    context = build_minutes_context(facts(**values), HEAD)
 
     assert context["justeringens_plats_och_tid"] == words
     assert context["justeras_senast"] == "2016-12-02"
@@ -83,7 +83,7 @@ def test_rule_k7_the_front_page_tells_when_the_minutes_are_attested(values, word
 def test_a_chair_who_took_the_minutes_has_one_line_for_both():
     both = facts(person(CHAIR, takes_minutes=True), person(HELENA))
 
-    assert [row["roll"] for row in minutes_context(both, HEAD)["underskrifter"]] == [
+    assert [row["roll"] for row in build_minutes_context(both, HEAD)["underskrifter"]] == [
         "ordförande och sekreterare",
         "justerare",
     ]
@@ -92,7 +92,7 @@ def test_a_chair_who_took_the_minutes_has_one_line_for_both():
 def test_minutes_without_an_attester_leave_a_gap_and_name_their_paragraphs():
     nobody = facts(person(KARIN))
 
-    context = minutes_context(nobody, HEAD)
+    context = build_minutes_context(nobody, HEAD)
 
     assert (context["justerare"], context["paragrafspann"]) == ("", "§ 57")
 
@@ -100,7 +100,7 @@ def test_minutes_without_an_attester_leave_a_gap_and_name_their_paragraphs():
 def test_the_properties_name_the_case_and_the_moment():
     moment = datetime(2016, 11, 21, 13, tzinfo=UTC)
 
-    found = PROTOKOLL.properties(minutes_context(facts(), HEAD), moment)
+    found = PROTOKOLL.properties(build_minutes_context(facts(), HEAD), moment)
 
     assert (found.title, found.identifier, found.created) == (
         "Protokoll 2016-11-18",
@@ -111,7 +111,7 @@ def test_the_properties_name_the_case_and_the_moment():
 
 def test_rule_f13_the_quorum_of_each_paragraph_is_recorded_in_the_frozen_data():
     away = [person(who, present=False) for who in (GORAN, ANNELI)]
-    context = minutes_context(facts(*away), HEAD)
+    context = build_minutes_context(facts(*away), HEAD)
 
     assert [one["beslutsforhet"] for one in context["deltagande"]["paragrafer"]] == [
         "3 av 5, beslutsför"
@@ -120,7 +120,7 @@ def test_rule_f13_the_quorum_of_each_paragraph_is_recorded_in_the_frozen_data():
 
 def test_rule_att_the_signatures_say_who_led_and_who_wrote_which_paragraphs():
     made = facts(person(GORAN, change(ChangeKind.CHAIRING, 1, 1), change(ChangeKind.WRITING, 1, 1)))
-    context = minutes_context(made, HEAD)
+    context = build_minutes_context(made, HEAD)
 
     assert [one["text"] for one in context["underskrifter"]] == [
         "Göran Lidgren, ordförande och sekreterare",
@@ -131,8 +131,8 @@ def test_rule_att_the_signatures_say_who_led_and_who_wrote_which_paragraphs():
 def extract(people):
     """Return an extract of two of three §§."""
     held = minutes(people, paragraphs=[paragraph(place) for place in (1, 2, 3)])
-    frozen = minutes_context(held, HEAD)
-    return extract_context(
+    frozen = build_minutes_context(held, HEAD)
+    return build_extract_context(
         frozen,
         numbers=[57, 58],
         pattern="§ {number}",
@@ -171,7 +171,7 @@ def test_a_substitute_who_served_in_a_part_stands_in_one_list_of_an_extract():
 def test_whoever_leaves_after_a_paragraph_is_told_of_after_its_text():
     left = person(KARIN, change(ChangeKind.LEFT, 1, clock=time(14)))
 
-    (row,) = minutes_context(facts(left), HEAD)["paragrafer"]
+    (row,) = build_minutes_context(facts(left), HEAD)["paragrafer"]
 
     assert row["narvaro"] == []
     assert row["anteckningar"] == ["Karin Wallmark lämnar sammanträdet kl. 14.00, efter § 57."]
@@ -189,6 +189,6 @@ def test_whoever_leaves_after_a_paragraph_is_told_of_after_its_text():
 def test_only_the_proposed_clauses_that_the_decision_does_not_repeat_are_printed(decided, printed):
     paragraphs = (paragraph(1, proposal=("bevilja", "följa upp"), clauses=decided),)
 
-    [row] = minutes_context(facts(paragraphs=paragraphs), HEAD)["paragrafer"]
+    [row] = build_minutes_context(facts(paragraphs=paragraphs), HEAD)["paragrafer"]
 
     assert (row["forslag"], row["beslut"]) == (printed, list(decided))

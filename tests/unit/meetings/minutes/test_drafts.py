@@ -31,7 +31,7 @@ BACK = Ending(Outcome.REFERRED_BACK, "för ny beredning")
 
 
 def type_in(draft, *typed):
-    return draft.with_typed(typed, shown=list(draft.parts), additional=False)
+    return draft.with_typed(typed, shown_keys=list(draft.parts), additional=False)
 
 
 def test_a_ruling_is_one_part_however_many_clauses_it_has():
@@ -62,7 +62,7 @@ def test_a_key_is_never_used_again_or_twice():
 def test_clauses_that_the_editor_did_not_show_keep_their_places():
     draft = DRAFT.with_clause("uppdra åt kansliet att räkna", ClauseSource.ASSIGNMENT)
 
-    edited = draft.with_typed([(1, PLAN), (3, "vänta")], shown=[1, 3], additional=False)
+    edited = draft.with_typed([(1, PLAN), (3, "vänta")], shown_keys=[1, 3], additional=False)
 
     assert [clause.key for clause in edited.clauses] == [1, 2, 3, 4]
     assert edited.parts == {1: PLAN, 2: BUDGET, 3: "vänta"}

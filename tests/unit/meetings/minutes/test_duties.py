@@ -8,18 +8,18 @@ from typing import Any
 
 import pytest
 
-from app.meetings.minutes.domain.attending import roster_problems
+from app.meetings.minutes.domain.attending import check_roster
 from app.meetings.minutes.domain.facts import MinutesFacts
 from app.meetings.minutes.domain.freezing import (
-    also_wrote,
+    format_signed_spans,
     freezing_problems,
-    signed_spans,
-    signers,
+    is_chair_and_secretary,
+    list_signers,
 )
 from app.meetings.minutes.domain.presence import Attendee
-from app.meetings.minutes.domain.roster import roster
-from app.meetings.minutes.domain.sentences import presence_sentences, vacant_words
-from app.meetings.minutes.domain.terms import ChangeKind, MendedAt, Mode, Ruling, SignerRole
+from app.meetings.minutes.domain.roster import build_roster
+from app.meetings.minutes.domain.sentences import describe_vacant_seats, presence_sentences
+from app.meetings.minutes.domain.terms import ChangeKind, FixLocation, Mode, Ruling, SignerRole
 from tests.unit.meetings.minutes.people import (
     ANNELI,
     CHAIR,
@@ -65,7 +65,7 @@ def told(made: MinutesFacts, place: int) -> list[str]:
 
 def signed(made: MinutesFacts) -> dict[str, tuple[SignerRole, str]]:
     """Map each signer's name to their role and §§."""
-    return {one.name: (one.role, signed_spans(made, one)) for one in signers(made)}
+    return {one.name: (one.role, format_signed_spans(made, one)) for one in list_signers(made)}
 
 
 def test_rule_att_whoever_is_chosen_leads_the_paragraph_and_signs_it() -> None:
@@ -94,11 +94,11 @@ def test_rule_att_whoever_writes_a_paragraph_signs_it_and_the_secretary_the_rest
 
 def test_rule_att_somebody_who_leads_and_writes_signs_once_for_both() -> None:
     made = facts(person(GORAN, change(K.CHAIRING, 2, 2), change(K.WRITING, 3, 3)))
-    goran = next(one for one in signers(made) if one.name == "Göran Lidgren")
+    goran = next(one for one in list_signers(made) if one.name == "Göran Lidgren")
 
     assert signed(made)["Göran Lidgren"] == (SignerRole.CHAIR, "§§ 58–59")
-    assert also_wrote(made, goran)
-    assert not also_wrote(made, signers(made)[0])
+    assert is_chair_and_secretary(made, goran)
+    assert not is_chair_and_secretary(made, list_signers(made)[0])
 
 
 def test_rule_att_an_attester_who_leads_or_writes_a_paragraph_does_not_attest_it_alone() -> None:
@@ -130,7 +130,7 @@ def test_rule_att_nobody_leads_while_away_or_recused(kind: ChangeKind, why: str)
         f"Göran Lidgren ska leda § 58 men {why} då. "
         "Välj någon annan eller ta bort närvaroändringen."
     )
-    assert found[0].place is MendedAt.ATTENDANCE
+    assert found[0].place is FixLocation.ATTENDANCE
 
 
 def test_rule_att_a_paragraph_that_the_secretary_left_needs_another_who_writes() -> None:
@@ -157,7 +157,7 @@ def test_rule_f16_distance_needs_the_decision_that_allows_it_and_sound_only_a_re
 
     bare = facts(video, heard, away)
     assert codes(bare) == ["freeze.distance_basis", "freeze.mode_reason"]
-    assert {one.place for one in roster_problems(bare)} == {MendedAt.DISTANCE}
+    assert {one.place for one in check_roster(bare)} == {FixLocation.DISTANCE}
     reasoned = replace(heard, mode_reason="att bilden bröts.")
     whole = facts(video, reasoned, away, distance_basis="styrelsens beslut § 8/2016.")
     assert codes(whole) == []
@@ -188,7 +188,10 @@ def test_rule_f13_vacant_seats_are_told_first_and_count_in_the_total() -> None:
     assert told(three, 1) == ["Styrelsen har 8 platser, varav tre är vakanta."]
     assert told(three, 2) == []
     assert three.table.quorum(1).text == "5 av 8, beslutsför"
-    assert (vacant_words(1), vacant_words(12)) == ("en vakant plats", "12 vakanta platser")
+    assert (describe_vacant_seats(1), describe_vacant_seats(12)) == (
+        "en vakant plats",
+        "12 vakanta platser",
+    )
 
 
 def serving(*others: Attendee, last: int | None = 2, **values: Any) -> MinutesFacts:
@@ -203,10 +206,10 @@ def test_rule_sub_whoever_is_set_to_serve_was_there_and_counts() -> None:
     rolf = made.attendee(ROLF)
     assert rolf is not None
 
-    assert [bool(table.of(rolf, place)) for place in (1, 2, 3)] == [False, True, False]
+    assert [bool(table.presence_of(rolf, place)) for place in (1, 2, 3)] == [False, True, False]
     assert [service.person for service in table.serving(2) if service.replaces] == [rolf]
     assert table.quorum(2) == table.quorum(1)
-    assert [(one.name, one.spans) for one in roster(made).deciding if one.replaces] == [
+    assert [(one.name, one.spans) for one in build_roster(made).deciding if one.replaces] == [
         ("Rolf Hedqvist", "§ 58")
     ]
     assert codes(made) == []

@@ -11,15 +11,15 @@ from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.minutes.domain.freezing import (
     Unfinished,
     attestation_dates,
+    check_earlier_meetings,
+    filter_blocking,
+    format_signed_spans,
     freezing_problems,
-    out_of_order,
-    signed_spans,
-    signers,
-    stops,
+    list_signers,
 )
-from app.meetings.minutes.domain.immediate import differences
-from app.meetings.minutes.domain.terms import ChangeKind, MendedAt, Outcome, SignerRole, Weight
-from app.meetings.minutes.domain.wall import decides
+from app.meetings.minutes.domain.immediate import list_changes_since_frozen
+from app.meetings.minutes.domain.terms import ChangeKind, FixLocation, Outcome, Severity, SignerRole
+from app.meetings.minutes.domain.wall import needs_quorum
 from tests.unit.decisions.public_minutes import data
 from tests.unit.meetings.minutes.people import (
     ANNELI,
@@ -65,11 +65,13 @@ def test_minutes_that_lack_nothing_have_no_problems():
 
 @pytest.mark.parametrize("kind", [ItemKind.DECISION, ItemKind.ELECTION])
 def test_rule_k6_a_decision_or_an_election_without_clauses_stops_the_freezing(kind):
-    found = stops(freezing_problems(facts(paragraphs=[paragraph(1), paragraph(2, kind=kind)])))
+    found = filter_blocking(
+        freezing_problems(facts(paragraphs=[paragraph(1), paragraph(2, kind=kind)]))
+    )
 
     assert codes(found) == ["no_decision", "no_decision"]
     assert found[1].position == 2
-    assert found[1].place is MendedAt.PARAGRAPH
+    assert found[1].place is FixLocation.PARAGRAPH
     assert found[1].sentence == "§ 58: beslutet saknas. Skriv minst en att-sats."
 
 
@@ -86,7 +88,7 @@ def test_information_without_a_word_is_pointed_out():
 
     (found,) = freezing_problems(facts(paragraphs=[empty[0], opening, empty[1]]))
 
-    assert (found.weight, found.place) == (Weight.WARNING, MendedAt.PARAGRAPH)
+    assert (found.weight, found.place) == (Severity.WARNING, FixLocation.PARAGRAPH)
     assert found.sentence.startswith("§§ 57, 59: bara rubriken kommer med.")
 
 
@@ -108,8 +110,8 @@ def test_rule_k6_minutes_have_chair_secretary_and_attester():
 
 
 def test_rule_k6_the_closing_time_and_at_least_one_paragraph_are_demanded():
-    assert codes(stops(freezing_problems(facts(closed_at=None)))) == ["not_closed"]
-    assert codes(stops(freezing_problems(replace(minutes(board(), 0), **WHOLE)))) == [
+    assert codes(filter_blocking(freezing_problems(facts(closed_at=None)))) == ["not_closed"]
+    assert codes(filter_blocking(freezing_problems(replace(minutes(board(), 0), **WHOLE)))) == [
         "no_chair",
         "no_secretary",
         "no_attester",
@@ -118,9 +120,9 @@ def test_rule_k6_the_closing_time_and_at_least_one_paragraph_are_demanded():
 
 
 def test_rule_num_earlier_minutes_that_are_not_frozen_are_pointed_out():
-    (found,) = out_of_order([Unfinished(date(2016, 9, 8), held=True)])
+    (found,) = check_earlier_meetings([Unfinished(date(2016, 9, 8), held=True)])
 
-    assert (found.weight, found.held_on) == (Weight.WARNING, date(2016, 9, 8))
+    assert (found.weight, found.held_on) == (Severity.WARNING, date(2016, 9, 8))
     assert found.sentence == (
         "Protokollet från den 8 september 2016 är inte låst. Lås det först, annars får det "
         "sammanträdet högre paragrafnummer än det här."
@@ -128,9 +130,9 @@ def test_rule_num_earlier_minutes_that_are_not_frozen_are_pointed_out():
 
 
 def test_an_earlier_meeting_that_was_never_held_is_to_be_cancelled_or_held():
-    (found,) = out_of_order([Unfinished(date(2017, 1, 29), held=False)])
+    (found,) = check_earlier_meetings([Unfinished(date(2017, 1, 29), held=False)])
 
-    assert (found.weight, found.place) == (Weight.WARNING, MendedAt.MEETING)
+    assert (found.weight, found.place) == (Severity.WARNING, FixLocation.MEETING)
     assert found.sentence.startswith("Sammanträdet den 29 januari 2017 har inte hållits. Ställ in")
 
 
@@ -138,8 +140,8 @@ def test_rule_k6_place_and_time_of_attestation_are_only_pointed_out():
     found = freezing_problems(facts(attestation_place="", attestation_time=None))
 
     assert codes(found) == ["no_attestation_place", "no_attestation_time"]
-    assert {problem.weight for problem in found} == {Weight.WARNING}
-    assert stops(found) == []
+    assert {problem.weight for problem in found} == {Severity.WARNING}
+    assert filter_blocking(found) == []
 
 
 def test_rule_k6_an_item_of_the_agenda_without_a_paragraph_is_pointed_out():
@@ -147,8 +149,8 @@ def test_rule_k6_an_item_of_the_agenda_without_a_paragraph_is_pointed_out():
 
     assert codes(found) == ["item_left_out"]
     assert (found[0].place, found[0].weight, found[0].position) == (
-        MendedAt.NEW_PARAGRAPH,
-        Weight.WARNING,
+        FixLocation.NEW_PARAGRAPH,
+        Severity.WARNING,
         7,
     )
     assert "Sammanträdesplan" in found[0].sentence
@@ -174,7 +176,7 @@ def test_rule_f13_without_quorum_a_decision_stops_the_freezing_and_tabling_does_
     )
 
     assert codes(found) == ["no_quorum"]
-    assert stops(found) == found
+    assert filter_blocking(found) == found
     assert found[0].position == 2
     assert "2 av 5, inte beslutsför" in found[0].sentence
 
@@ -192,7 +194,7 @@ def test_rule_f13_without_quorum_a_decision_stops_the_freezing_and_tabling_does_
 def test_rule_f13_tabling_and_taking_note_are_no_decisions(clause, outcome, expected):
     row = paragraph(1, clauses=(clause,), outcome=outcome)
 
-    assert decides(facts(paragraphs=[row]), row) is expected
+    assert needs_quorum(facts(paragraphs=[row]), row) is expected
 
 
 def test_rule_att_the_secretary_does_not_attest_and_an_attester_was_there():
@@ -208,7 +210,7 @@ def test_rule_att_an_attester_who_left_is_pointed_out_until_somebody_else_attest
 
     (found,) = freezing_problems(facts(left))
 
-    assert (found.code, found.weight) == ("freeze.attester_gone", Weight.WARNING)
+    assert (found.code, found.weight) == ("freeze.attester_gone", Severity.WARNING)
     assert found.sentence == (
         "§§ 58–59: den som ska justera var inte med. Utse också någon som var det."
     )
@@ -245,7 +247,7 @@ def test_rule_att_a_paragraph_that_nobody_led_is_found():
 
 
 def test_rule_att_chair_secretary_and_attesters_sign_once_each_in_this_order():
-    found = signers(facts(person(ROLF, attests=True)))
+    found = list_signers(facts(person(ROLF, attests=True)))
 
     assert [(one.name, one.role) for one in found] == [
         ("Ingrid Sandahl", SignerRole.CHAIR),
@@ -257,7 +259,7 @@ def test_rule_att_chair_secretary_and_attesters_sign_once_each_in_this_order():
 
 def test_rule_att_everybody_who_led_signs_what_they_led():
     made = facts(person(CHAIR, change(ChangeKind.RECUSED, 2, 2)))
-    spans = {one.name: signed_spans(made, one) for one in signers(made)}
+    spans = {one.name: format_signed_spans(made, one) for one in list_signers(made)}
 
     assert spans == {
         "Ingrid Sandahl": "§§ 57, 59",
@@ -270,14 +272,14 @@ def test_rule_att_everybody_who_led_signs_what_they_led():
 def test_rule_att_a_chair_who_takes_the_minutes_signs_once_and_for_everything():
     made = facts(person(CHAIR, takes_minutes=True), person(HELENA))
 
-    assert [one.role for one in signers(made)] == [SignerRole.CHAIR, SignerRole.ATTESTER]
-    assert signed_spans(made, signers(made)[0]) == ""
+    assert [one.role for one in list_signers(made)] == [SignerRole.CHAIR, SignerRole.ATTESTER]
+    assert format_signed_spans(made, list_signers(made)[0]) == ""
 
 
 def test_rule_att_an_attester_who_led_a_paragraph_signs_as_attester():
     made = facts(person(CHAIR, change(ChangeKind.RECUSED, 2, 2)), person(VICE, attests=True))
 
-    assert (signers(made)[2].name, signers(made)[2].role) == (
+    assert (list_signers(made)[2].name, list_signers(made)[2].role) == (
         "Östen Forsmark",
         SignerRole.ATTESTER,
     )
@@ -310,7 +312,7 @@ def test_rule_k7_after_day_fourteen_it_is_late():
 def test_rule_k7_an_attestation_planned_too_late_is_pointed_out():
     (late,) = freezing_problems(facts(attestation_on=date(2017, 1, 23)))
 
-    assert (late.code, late.weight) == ("freeze.late_attestation", Weight.WARNING)
+    assert (late.code, late.weight) == ("freeze.late_attestation", Severity.WARNING)
     assert "justerat senast den 2016-12-02" in late.sentence
 
 
@@ -320,7 +322,7 @@ def test_rule_imm_another_name_of_somebody_who_took_part_is_a_difference():
         took_part = {"personer": [{"namn": name, "text": name}], "paragrafer": [there]}
         return data.frozen(deltagande=took_part)
 
-    assert differences(frozen("Bo Ek"), frozen("Bo Ek"), 1) == []
-    assert differences(frozen("Bo Ek"), frozen("Bo Alm"), 1) == [
+    assert list_changes_since_frozen(frozen("Bo Ek"), frozen("Bo Ek"), 1) == []
+    assert list_changes_since_frozen(frozen("Bo Ek"), frozen("Bo Alm"), 1) == [
         "vilka som deltog eller vad de heter i personregistret"
     ]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from app.meetings.minutes.domain.drafts import draft_from_proposal
 from app.meetings.minutes.domain.endings import Ending
-from app.meetings.minutes.domain.leading import may_undo, next_words
+from app.meetings.minutes.domain.leading import build_chair_prompt, may_undo
 from app.meetings.minutes.domain.options import MAIN_QUESTION, PROPOSAL, REJECTION, TODAY
 from app.meetings.minutes.domain.terms import MotionKind, Outcome
 from tests.unit.meetings.minutes.matters import POINTS, ballot, finding, matter, motion
@@ -14,7 +14,7 @@ TABLED = draft_from_proposal(POINTS).with_postponement(Ending(Outcome.TABLED))
 
 
 def spoken(*acts, **values):
-    return next_words(matter(*acts, **values)[0], 1)
+    return build_chair_prompt(matter(*acts, **values)[0], 1)
 
 
 def test_an_agreed_matter_is_asked_about_once():

@@ -13,11 +13,11 @@ from app.meetings.minutes.domain.facts import (
     MotionFacts,
 )
 from app.meetings.minutes.domain.motions import (
-    body_words,
     election_clause,
-    may_move,
+    format_body_name,
+    list_possible_movers,
     motion_sentences,
-    owner,
+    to_genitive,
     withdrawn_sentence,
 )
 from app.meetings.minutes.domain.terms import ChangeKind, MotionKind, Outcome
@@ -128,17 +128,17 @@ def test_only_those_who_serve_or_have_a_seat_and_were_there_partly_may_move_k10(
         person(MAX),
     )
     facts = minutes(people)
-    may = [each.id for each in may_move(facts.table, 1)]
+    may = [each.id for each in list_possible_movers(facts.table, 1)]
     assert GORAN in may
     assert AKE in may
     assert not {KARIN, ULLA, MAX} & set(may)
 
 
 def test_names_and_bodies_in_running_text():
-    assert owner("Anders Marcus") == "Anders Marcus"
-    assert owner("Karin Wallmark") == "Karin Wallmarks"
-    assert body_words(minutes(board())) == "styrelsen"
-    assert body_words(replace(minutes(board()), body_name="LSG")) == "LSG"
+    assert to_genitive("Anders Marcus") == "Anders Marcus"
+    assert to_genitive("Karin Wallmark") == "Karin Wallmarks"
+    assert format_body_name(minutes(board())) == "styrelsen"
+    assert format_body_name(replace(minutes(board()), body_name="LSG")) == "LSG"
 
 
 def test_a_closing_full_stop_is_left_out_of_an_election():

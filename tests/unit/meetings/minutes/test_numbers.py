@@ -10,7 +10,7 @@ from app.meetings.minutes.domain import terms
 @pytest.mark.parametrize("pattern", ["§ {number}", "§ {number}/{year}", "Nvsf {number}"])
 @pytest.mark.parametrize("found", [{57}, {57, 58, 60}, {1, 3}, {8, 9, 10}])
 def test_rule_num_a_span_is_read_back_as_its_numbers(pattern, found):
-    text = terms.runs_label(pattern, terms.runs(found), 2016)
+    text = terms.format_runs_label(pattern, terms.group_into_runs(found), 2016)
 
-    assert terms.numbers_in(pattern, text, 2016) == found
-    assert found <= terms.numbers_in("Styrelsen {number}", text, 2016)
+    assert terms.parse_runs_label(pattern, text, 2016) == found
+    assert found <= terms.parse_runs_label("Styrelsen {number}", text, 2016)

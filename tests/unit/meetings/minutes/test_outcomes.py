@@ -13,10 +13,10 @@ from app.meetings.minutes.domain.freezing import freezing_problems
 from app.meetings.minutes.domain.outcomes import (
     OUTCOME_WORDS,
     closing_notes,
-    ending_words,
+    describe_ending,
     immediate_sentence,
+    list_allowed_outcomes,
     outcome_problems,
-    outcomes_offered,
 )
 from app.meetings.minutes.domain.terms import Outcome
 from app.meetings.minutes.domain.wall import lacks_decision
@@ -52,8 +52,12 @@ def test_each_outcome_has_its_usual_clause(ending, clause):
 
 
 def test_rule_f13_without_quorum_a_matter_is_tabled_or_noted_and_nothing_else():
-    assert set(outcomes_offered(quorum=False)) == {Outcome.NONE, Outcome.TABLED, Outcome.NOTED}
-    assert outcomes_offered(quorum=True) == tuple(OUTCOME_WORDS)
+    assert set(list_allowed_outcomes(has_quorum=False)) == {
+        Outcome.NONE,
+        Outcome.TABLED,
+        Outcome.NOTED,
+    }
+    assert list_allowed_outcomes(has_quorum=True) == tuple(OUTCOME_WORDS)
     assert set(OUTCOME_WORDS) == set(Outcome)
 
 
@@ -66,10 +70,10 @@ def test_a_matter_that_is_taken_off_has_no_decision_and_needs_none():
 
 
 def test_the_page_says_the_outcome_in_a_sentence():
-    assert ending_words(TABLED) == "Ärendet bordläggs till sammanträdet den 24 februari 2017."
-    assert ending_words(BACK).endswith("till utvecklingsgruppen för ny beredning.")
-    assert ending_words(Ending(Outcome.REFERRED_BACK)) == "Ärendet återremitteras."
-    assert ending_words(Ending()) == ""
+    assert describe_ending(TABLED) == "Ärendet bordläggs till sammanträdet den 24 februari 2017."
+    assert describe_ending(BACK).endswith("till utvecklingsgruppen för ny beredning.")
+    assert describe_ending(Ending(Outcome.REFERRED_BACK)) == "Ärendet återremitteras."
+    assert describe_ending(Ending()) == ""
 
 
 TABLING = "bordlägga ärendet till nästa sammanträde"

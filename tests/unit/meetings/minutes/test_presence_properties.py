@@ -7,27 +7,31 @@ from dataclasses import replace
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from app.meetings.minutes.domain.attending import places_away
+from app.meetings.minutes.domain.attending import list_places_away
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.freezing import freezing_problems, signed_spans, signers
+from app.meetings.minutes.domain.freezing import (
+    format_signed_spans,
+    freezing_problems,
+    list_signers,
+)
 from app.meetings.minutes.domain.presence import (
     Attendee,
     Change,
     Presence,
     PresenceTable,
-    offered,
+    list_available_substitutes,
+    list_returned_to_service,
     recused,
-    returned,
-    tried,
+    was_ruled_not_recused,
 )
 from app.meetings.minutes.domain.roster import (
-    quorum_runs,
+    build_roster,
+    build_roster_at,
+    format_presence_spans,
+    list_quorum_runs,
     recusal_sentences,
-    roster,
-    roster_at,
-    spans_of,
 )
-from app.meetings.minutes.domain.sentences import change_words, presence_sentences
+from app.meetings.minutes.domain.sentences import describe_change, presence_sentences
 from app.meetings.minutes.domain.terms import ChangeKind, Mode, RecusalGround, Ruling, SignerRole
 from tests.unit.meetings.minutes.people import (
     AKE,
@@ -144,10 +148,10 @@ def test_rule_f13_nobody_serves_while_away_or_in_two_seats_and_no_seat_is_filled
         replaced = [one.replaces.id for one in services if one.replaces]
         assert len(replaced) == len(set(replaced))
         for one in services:
-            assert table.of(one.person, place) is Presence.WHOLE
+            assert table.presence_of(one.person, place) is Presence.WHOLE
             assert one.person.seated or one.person.substitute
             if one.replaces:
-                assert table.of(one.replaces, place) is not Presence.WHOLE
+                assert table.presence_of(one.replaces, place) is not Presence.WHOLE
         vacancies = [s for s in services if s.person.substitute and s.replaces is None]
         assert len(vacancies) <= table.vacant
 
@@ -164,7 +168,7 @@ def test_rule_k14_quorum_is_the_number_who_serve_of_all_the_seats_whoever_is_rec
         assert quorum.serving == len(serving_ids(table, place)) <= quorum.seats == table.seats
         assert quorum.reached == (quorum.serving > table.seats / 2)
     counted = [facts.spans([place]) for place in EVERY]
-    shown = quorum_runs(facts)
+    shown = list_quorum_runs(facts)
     assert all(quorum in [table.quorum(place) for place in EVERY] for _, quorum, _ in shown)
     assert len(shown) <= len(counted)
 
@@ -176,15 +180,15 @@ def test_rule_k12_whoever_is_recused_is_in_no_list_and_whoever_was_only_tried_lo
 ) -> None:
     table = facts.table
     for place in EVERY:
-        lists = roster_at(facts, place)
+        lists = build_roster_at(facts, place)
         printed = [e.person.id for e in (*lists.deciding, *lists.not_serving, *lists.others)]
         for one in facts.attendees:
             if recused(one, place):
-                assert not tried(one, place)
-                assert table.of(one, place) is Presence.AWAY
+                assert not was_ruled_not_recused(one, place)
+                assert table.presence_of(one, place) is Presence.AWAY
                 assert one.id not in printed
                 assert one not in (table.chair(place), table.secretary(place))
-                assert one not in offered(table, place, one)
+                assert one not in list_available_substitutes(table, place, one)
     freed = without_trials(facts).table
     for place in EVERY:
         assert serving_ids(freed, place) == serving_ids(table, place)
@@ -208,13 +212,15 @@ def test_rule_att_whoever_leads_is_there_and_of_the_board_and_who_writes_is_ther
     table = facts.table
     for place in EVERY:
         leader, writer = table.chair(place), table.secretary(place)
-        assert leader is None or table.of(leader, place) is Presence.WHOLE
-        assert writer is None or table.of(writer, place)
+        assert leader is None or table.presence_of(leader, place) is Presence.WHOLE
+        assert writer is None or table.presence_of(writer, place)
         chosen = [
             one
             for one in table.attendees
             for c in one.changes
-            if c.kind is K.CHAIRING and c.covers(place) and place not in places_away(table, one, c)
+            if c.kind is K.CHAIRING
+            and c.covers(place)
+            and place not in list_places_away(table, one, c)
         ]
         assert leader in chosen or not chosen
     led = {
@@ -232,7 +238,7 @@ def test_rule_att_everybody_signs_once_what_they_led_or_wrote_and_never_where_re
     facts: MinutesFacts,
 ) -> None:
     table = facts.table
-    found = signers(facts)
+    found = list_signers(facts)
     assert len({one.person_id for one in found}) == len(found)
     for signer in found:
         one = next(p for p in facts.attendees if p.person_id == signer.person_id)
@@ -240,7 +246,7 @@ def test_rule_att_everybody_signs_once_what_they_led_or_wrote_and_never_where_re
         places = EVERY if signer.role is SignerRole.ATTESTER else own
         expected = [place for place in places if not recused(one, place)]
         whole = len(expected) == PLACES
-        assert signed_spans(facts, signer) == ("" if whole else facts.spans(expected))
+        assert format_signed_spans(facts, signer) == ("" if whole else facts.spans(expected))
     signed = {one.person_id for one in found}
     for place in EVERY:
         for one in (table.chair(place), table.secretary(place)):
@@ -253,7 +259,7 @@ def test_rule_k10_the_printed_lists_agree_with_presence_for_any_sequence(
     facts: MinutesFacts,
 ) -> None:
     table = facts.table
-    lists = roster(facts)
+    lists = build_roster(facts)
     printed = [e.person.id for e in (*lists.deciding, *lists.not_serving, *lists.others)]
     assert sorted(printed) == sorted(p.id for p in facts.attendees if table.ever_present(p))
     for entry in lists.deciding:
@@ -263,7 +269,7 @@ def test_rule_k10_the_printed_lists_agree_with_presence_for_any_sequence(
         assert bool(entry.replaces) <= entry.person.substitute
     for entry in (*lists.not_serving, *lists.others):
         assert not table.places_served(entry.person)
-        assert entry.spans == spans_of(facts, entry.person)
+        assert entry.spans == format_presence_spans(facts, entry.person)
 
 
 @many
@@ -273,12 +279,12 @@ def test_the_lists_of_each_paragraph_agree_with_the_table_and_its_sentences_can_
 ) -> None:
     table = facts.table
     for place in EVERY:
-        lists = roster_at(facts, place)
+        lists = build_roster_at(facts, place)
         printed = [e.person.id for e in (*lists.deciding, *lists.not_serving, *lists.others)]
         assert sorted(printed) == sorted(p.id for p in table.present(place))
         assert {e.person.id for e in lists.deciding} == set(serving_ids(table, place))
         for entry in (*lists.not_serving, *lists.others):
-            partly = table.of(entry.person, place) is Presence.PARTLY
+            partly = table.presence_of(entry.person, place) is Presence.PARTLY
             assert entry.spans.startswith("del av") is partly
         texts = presence_sentences(facts, place) + recusal_sentences(facts, place)
         assert all(text.endswith(".") and "  " not in text for text in texts)
@@ -289,11 +295,11 @@ def test_the_lists_of_each_paragraph_agree_with_the_table_and_its_sentences_can_
 def test_every_exception_and_problem_can_be_put_in_words(facts: MinutesFacts) -> None:
     table = facts.table
     for one in facts.attendees:
-        assert all(change_words(facts, c) for c in one.changes)
+        assert all(describe_change(facts, c) for c in one.changes)
     assert all(problem.sentence for problem in freezing_problems(facts))
-    for one in returned(table):
+    for one in list_returned_to_service(table):
         served = [place for place, _ in table.places_served(one)]
         assert any(
-            table.of(one, place) is Presence.AWAY and not recused(one, place)
+            table.presence_of(one, place) is Presence.AWAY and not recused(one, place)
             for place in range(served[0], served[-1])
         )

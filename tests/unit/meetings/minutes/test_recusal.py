@@ -7,9 +7,20 @@ from typing import Any
 import pytest
 
 from app.meetings.minutes.domain.facts import MinutesFacts
-from app.meetings.minutes.domain.presence import Attendee, Change, Presence, recused, tried
-from app.meetings.minutes.domain.roster import ground_words, recusal_sentences, roster, roster_at
-from app.meetings.minutes.domain.sentences import change_words, presence_sentences
+from app.meetings.minutes.domain.presence import (
+    Attendee,
+    Change,
+    Presence,
+    recused,
+    was_ruled_not_recused,
+)
+from app.meetings.minutes.domain.roster import (
+    build_roster,
+    build_roster_at,
+    format_recusal_ground,
+    recusal_sentences,
+)
+from app.meetings.minutes.domain.sentences import describe_change, presence_sentences
 from app.meetings.minutes.domain.terms import ChangeKind, RecusalGround, Ruling
 from tests.unit.meetings.minutes.people import (
     ANNELI,
@@ -89,17 +100,17 @@ def test_rule_k12_whom_the_board_finds_not_recused_keeps_seat_vote_and_signature
     table = facts.table
     assert told(goran) == [f"{begins} Styrelsen finner att jäv inte föreligger."]
     assert not recused(goran, 8)
-    assert tried(goran, 8)
-    assert not tried(goran, 9)
-    assert table.of(goran, 8) is Presence.WHOLE
+    assert was_ruled_not_recused(goran, 8)
+    assert not was_ruled_not_recused(goran, 9)
+    assert table.presence_of(goran, 8) is Presence.WHOLE
     assert table.quorum(8).serving == 5
-    assert change_words(facts, goran.changes[0]) == "prövat, ej jäv vid § 64"
+    assert describe_change(facts, goran.changes[0]) == "prövat, ej jäv vid § 64"
 
 
 def test_rule_k12_a_later_recusal_at_the_same_paragraph_is_what_counts() -> None:
     goran = person(GORAN, recusal(ruling=Ruling.NOT_RECUSED), recusal())
     assert recused(goran, 8)
-    assert not tried(goran, 8)
+    assert not was_ruled_not_recused(goran, 8)
 
 
 def test_rule_k12_several_people_alike_in_one_paragraph_are_told_together() -> None:
@@ -147,15 +158,15 @@ def test_rule_k12_recusal_from_several_paragraphs_is_told_once_with_the_span() -
 
 
 def test_the_ground_is_told_by_law_and_in_own_words() -> None:
-    assert ground_words(recusal()) == ""
-    assert ground_words(recusal(ground="egen sak")) == "egen sak"
+    assert format_recusal_ground(recusal()) == ""
+    assert format_recusal_ground(recusal(ground="egen sak")) == "egen sak"
     ground = {"ground_kind": RecusalGround.OTHER}
-    assert ground_words(recusal(**ground)) == "6 kap. 28 § 5 kommunallagen"
-    assert ground_words(recusal(ground="granne", **ground)) == (
+    assert format_recusal_ground(recusal(**ground)) == "6 kap. 28 § 5 kommunallagen"
+    assert format_recusal_ground(recusal(ground="granne", **ground)) == (
         "6 kap. 28 § 5 kommunallagen, granne"
     )
     written = "6 kap. 28 § 1 kommunallagen"
-    assert ground_words(recusal(ground=written, **ground)) == written
+    assert format_recusal_ground(recusal(ground=written, **ground)) == written
 
 
 def test_rule_k13_an_official_is_recused_too_and_it_changes_no_seat() -> None:
@@ -167,14 +178,14 @@ def test_rule_k13_an_official_is_recused_too_and_it_changes_no_seat() -> None:
     ]
     assert table.quorum(8).serving == 5
     assert table.secretary(8) is None
-    entry = roster(facts).others[0]
+    entry = build_roster(facts).others[0]
     assert entry.spans == "§§ 57–63, 65–70"
-    assert roster_at(facts, 8).others == ()
+    assert build_roster_at(facts, 8).others == ()
 
 
 def test_rule_k12_nothing_else_that_is_said_puts_a_recused_person_back() -> None:
     goran = person(GORAN, recusal(), change(K.PRESENT, 8, 8), change(K.ARRIVED, 8))
-    assert minutes(board(goran)).table.of(goran, 8) is Presence.AWAY
+    assert minutes(board(goran)).table.presence_of(goran, 8) is Presence.AWAY
 
 
 def test_rule_k14_recusal_gives_no_relief_from_quorum() -> None:

@@ -9,31 +9,31 @@ from app.association.organisation.domain import Charter
 from app.kernel.text.swedish import join_words
 from app.meetings.agenda.domain import ItemKind, StandingPart
 from app.meetings.minutes.domain.roster import (
-    quorum_runs,
+    build_roster,
+    build_roster_at,
+    format_presence_spans,
+    list_quorum_runs,
     recusal_sentences,
-    roster,
-    roster_at,
-    spans_of,
 )
 from app.meetings.minutes.domain.sentences import (
-    additions,
     agenda_clause,
     attestation_sentence,
     attesters_clause,
-    change_words,
     closing_sentence,
+    describe_change,
     leaving_sentences,
+    list_added_paragraphs,
     presence_sentences,
 )
 from app.meetings.minutes.domain.terms import (
     Capacity,
     ChangeKind,
     Mode,
-    label,
-    runs_label,
-    span_label,
+    format_label,
+    format_runs_label,
+    format_span_label,
 )
-from app.meetings.minutes.domain.wall import mark_of
+from app.meetings.minutes.domain.wall import compute_progress_mark
 from tests.unit.meetings.minutes.people import (
     ANNELI,
     CHAIR,
@@ -61,19 +61,19 @@ def told(place: int, *people: object, places: int = 14, seats: int = 5) -> list[
 
 
 def test_numbers_follow_the_associations_pattern_num() -> None:
-    assert label("§ {number}", 63, 2016) == "§ 63"
-    assert label("§ {number}/{year}", 63, 2026) == "§ 63/2026"
-    assert label("Nvsf {number}", 88, 2026) == "Nvsf 88"
+    assert format_label("§ {number}", 63, 2016) == "§ 63"
+    assert format_label("§ {number}/{year}", 63, 2026) == "§ 63/2026"
+    assert format_label("Nvsf {number}", 88, 2026) == "Nvsf 88"
 
 
 def test_spans_read_as_a_secretary_writes_them() -> None:
-    assert span_label("§ {number}", 57, 70, 2016) == "§§ 57–70"
-    assert span_label("§ {number}", 63, 63, 2016) == "§ 63"
-    assert span_label("§ {number}/{year}", 57, 70, 2016) == "§§ 57–70/2016"
-    assert span_label("Nvsf {number}", 1, 2, 2016) == "Nvsf 1–2"
-    assert runs_label("§ {number}", [(57, 63), (65, 70)], 2016) == "§§ 57–63, 65–70"
-    assert runs_label("§ {number}", [(63, 63), (65, 65)], 2016) == "§§ 63, 65"
-    assert runs_label("§ {number}", [], 2016) == ""
+    assert format_span_label("§ {number}", 57, 70, 2016) == "§§ 57–70"
+    assert format_span_label("§ {number}", 63, 63, 2016) == "§ 63"
+    assert format_span_label("§ {number}/{year}", 57, 70, 2016) == "§§ 57–70/2016"
+    assert format_span_label("Nvsf {number}", 1, 2, 2016) == "Nvsf 1–2"
+    assert format_runs_label("§ {number}", [(57, 63), (65, 70)], 2016) == "§§ 57–63, 65–70"
+    assert format_runs_label("§ {number}", [(63, 63), (65, 65)], 2016) == "§§ 63, 65"
+    assert format_runs_label("§ {number}", [], 2016) == ""
 
 
 def test_arrivals_and_departures_are_told_where_they_happen() -> None:
@@ -197,7 +197,7 @@ def test_exceptions_in_a_few_words() -> None:
         "jäv vid § 64": change(K.RECUSED, 8, 8),
     }
     for words, one in said.items():
-        assert change_words(facts, one) == words
+        assert describe_change(facts, one) == words
 
 
 def test_standing_sentences() -> None:
@@ -224,7 +224,7 @@ def test_the_agendas_decision_names_what_was_added() -> None:
     other = paragraph(4, "Övriga frågor", standing=StandingPart.OTHER_QUESTIONS, added=True)
     last = paragraph(5, "Studiebesök", added=True)
     everything = [agenda, *own, other, last]
-    assert additions(everything) == [*own, last]
+    assert list_added_paragraphs(everything) == [*own, last]
     assert agenda_clause([], everything) == "godkänna dagordningen"
     assert agenda_clause([last], everything) == (
         "godkänna dagordningen med tillägget att ”Studiebesök” tas upp under Övriga frågor"
@@ -253,7 +253,7 @@ def test_the_front_page_lists_everybody_once_with_what_they_were() -> None:
         person(MAX, change(K.PRESENT, 7, 7, partly=True), present=False, organisation="Skolan"),
     )
     facts = minutes(people)
-    lists = roster(facts)
+    lists = build_roster(facts)
     assert [(e.name, e.spans) for e in lists.deciding] == [
         ("Ingrid Sandahl", ""),
         ("Östen Forsmark", "§§ 61–70"),
@@ -271,7 +271,7 @@ def test_the_front_page_lists_everybody_once_with_what_they_were() -> None:
         ("förbundschef, sekreterare", "", ""),
         ("gäst", "Skolan", "del av § 63"),
     ]
-    assert spans_of(facts, people[0]) == ""
+    assert format_presence_spans(facts, people[0]) == ""
 
 
 def test_whoever_led_or_wrote_in_anothers_place_stands_as_that_and_the_absent_are_named() -> None:
@@ -284,7 +284,7 @@ def test_whoever_led_or_wrote_in_anothers_place_stands_as_that_and_the_absent_ar
         person(HELENA, takes_minutes=True, title="förbundschef"),
     )
     facts = minutes(people)
-    lists = roster(facts)
+    lists = build_roster(facts)
     assert [(e.name, e.role) for e in lists.deciding] == [
         ("Karin Wallmark", "ledamot, ordförande §§ 57–58, 61–70"),
         ("Göran Lidgren", "ledamot"),
@@ -296,7 +296,7 @@ def test_whoever_led_or_wrote_in_anothers_place_stands_as_that_and_the_absent_ar
         ("Ingrid Sandahl", "ordförande"),
         ("Östen Forsmark", "vice ordförande"),
     ]
-    alone = roster_at(facts, 3)
+    alone = build_roster_at(facts, 3)
     assert [e.role for e in alone.deciding] == [
         "ledamot",
         "ledamot",
@@ -313,7 +313,7 @@ def test_the_lists_of_one_paragraph_say_for_whom_and_for_which_part() -> None:
         person(HELENA, takes_minutes=True, title="sekreterare"),
     )
     facts = minutes(people)
-    lists = roster_at(facts, 7)
+    lists = build_roster_at(facts, 7)
     assert lists.deciding[-1].replaces == (("Göran Lidgren", ""),)
     assert [e.name for e in lists.not_serving] == ["Ulla Marklén"]
     assert [(e.role, e.spans) for e in lists.others] == [
@@ -324,7 +324,7 @@ def test_the_lists_of_one_paragraph_say_for_whom_and_for_which_part() -> None:
 
 def test_quorum_is_shown_once_for_each_span_where_the_same_people_serve() -> None:
     facts = minutes(board(person(VICE, change(K.ARRIVED, 5))))
-    found = [(spans, quorum.text) for spans, quorum, _ in quorum_runs(facts)]
+    found = [(spans, quorum.text) for spans, quorum, _ in list_quorum_runs(facts)]
     assert found == [("§§ 57–60", "4 av 5, beslutsför"), ("§§ 61–70", "5 av 5, beslutsför")]
 
 
@@ -340,7 +340,7 @@ def test_every_paragraph_has_a_mark_for_how_far_it_has_come() -> None:
     ]
     away = [person(who, change(K.ABSENT, 7, 7)) for who in (VICE, KARIN, ANNELI)]
     facts = minutes(board(*away, person(GORAN, change(K.RECUSED, 4, 4))), paragraphs=paragraphs)
-    assert [mark_of(facts, p).word for p in facts.paragraphs] == [
+    assert [compute_progress_mark(facts, p).word for p in facts.paragraphs] == [
         "justerare saknas",
         "beslut saknas",
         "från dagordningen",

@@ -7,7 +7,7 @@ from typing import Any
 from app.meetings.minutes.domain.facts import BallotFacts, CandidateFacts, Deliberation, MotionFacts
 from app.meetings.minutes.domain.presence import Attendee
 from app.meetings.minutes.domain.terms import BallotKind, ChangeKind, MotionKind, Outcome, Ruling
-from app.meetings.minutes.domain.wall import Wall, wall_of
+from app.meetings.minutes.domain.wall import Wall, build_wall
 from tests.unit.meetings.minutes.people import (
     ANNELI,
     CHAIR,
@@ -23,7 +23,7 @@ from tests.unit.meetings.minutes.people import (
 def shown(place: int = 1, *people: Attendee, **values: Any) -> Wall:
     """Return the wall at a §, the first of which has these values."""
     made = minutes(board(*people), paragraphs=[paragraph(1, **values), paragraph(2)])
-    return wall_of(made, place)
+    return build_wall(made, place)
 
 
 def test_the_wall_shows_the_proposal_that_was_sent_and_not_the_draft_of_the_decision() -> None:
@@ -47,8 +47,8 @@ def test_rule_k12_who_has_left_the_room_does_not_follow_the_motions_on_a_tablet(
     first = paragraph(1, deliberation=Deliberation(motions=(motion,)))
     made = minutes(board(out), paragraphs=[first, paragraph(2)])
 
-    assert wall_of(made, 1, reader_id=KARIN).motions
-    assert wall_of(made, 1, reader_id=out.person_id).motions == ()
+    assert build_wall(made, 1, reader_id=KARIN).motions
+    assert build_wall(made, 1, reader_id=out.person_id).motions == ()
 
 
 def test_rule_k12_who_is_recused_is_shown_and_who_was_found_not_to_be_is_not() -> None:

@@ -9,15 +9,15 @@ import pytest
 
 from app.documents.files.domain import KINDS_BY_EXTENSION
 from app.meetings.packets.domain import (
+    Bookmark,
     Contents,
-    Mark,
+    Conversion,
     PacketChapter,
     Paper,
-    Way,
+    build_bookmarks,
     first_pages,
-    marks,
-    progress_words,
-    way_of,
+    format_progress,
+    get_conversion,
 )
 
 PAPER = Paper(3, "Ansökan", "a" * 64, "ansokan.pdf", "application/pdf")
@@ -39,14 +39,14 @@ CONTENTS = Contents(
 
 
 def test_every_kind_of_file_that_is_kept_has_a_way_to_become_pages():
-    ways = {kind.extension: way_of(kind.media_type) for kind in KINDS_BY_EXTENSION.values()}
+    ways = {kind.extension: get_conversion(kind.media_type) for kind in KINDS_BY_EXTENSION.values()}
 
-    assert Way.NONE not in ways.values()
-    assert ways["pdf"] is Way.AS_IT_IS
-    assert ways["docx"] is ways["odt"] is Way.OFFICE
-    assert ways["png"] is ways["jpeg"] is Way.IMAGE
-    assert ways["csv"] is Way.TEXT
-    assert way_of("application/x-okand") is Way.NONE
+    assert Conversion.NONE not in ways.values()
+    assert ways["pdf"] is Conversion.AS_IT_IS
+    assert ways["docx"] is ways["odt"] is Conversion.OFFICE
+    assert ways["png"] is ways["jpeg"] is Conversion.IMAGE
+    assert ways["csv"] is Conversion.TEXT
+    assert get_conversion("application/x-okand") is Conversion.NONE
 
 
 def test_the_papers_come_in_the_order_of_the_agenda():
@@ -61,17 +61,17 @@ def test_each_part_begins_where_the_one_before_ended():
 
 
 def test_the_bookmarks_lead_to_items_in_the_summons_and_to_annexes():
-    made = marks(CONTENTS, summons_page=2, item_pages=[2, 3, 3], paper_pages=[6, 7, 9])
+    made = build_bookmarks(CONTENTS, summons_page=2, item_pages=[2, 3, 3], paper_pages=[6, 7, 9])
 
     assert made[:3] == (
-        Mark("Innehåll", 1),
-        Mark("Kallelse", 2),
-        Mark("1. Sammanträdet öppnas", 2),
+        Bookmark("Innehåll", 1),
+        Bookmark("Kallelse", 2),
+        Bookmark("1. Sammanträdet öppnas", 2),
     )
-    assert made[3] == Mark(
-        "2. Ansökan", 3, (Mark("Bilaga 3, Ansökan", 6), Mark("Bilaga 4, Ansökan", 7))
+    assert made[3] == Bookmark(
+        "2. Ansökan", 3, (Bookmark("Bilaga 3, Ansökan", 6), Bookmark("Bilaga 4, Ansökan", 7))
     )
-    assert made[4] == Mark("Bilagor utan ärende", 3, (Mark("Bilaga 5, Ansökan", 9),))
+    assert made[4] == Bookmark("Bilagor utan ärende", 3, (Bookmark("Bilaga 5, Ansökan", 9),))
 
 
 @pytest.mark.parametrize(
@@ -89,4 +89,4 @@ def test_whatever_changes_in_the_papers_changes_the_fingerprint(changed):
 
 
 def test_progress_is_told_in_words():
-    assert progress_words(7, 61) == "7 av 61 handlingar"
+    assert format_progress(7, 61) == "7 av 61 handlingar"

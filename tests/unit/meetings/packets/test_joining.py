@@ -12,13 +12,13 @@ from pypdf.generic import ArrayObject, DictionaryObject, NameObject, TextStringO
 from reportlab.lib.pagesizes import A4, landscape
 from reportlab.pdfgen.canvas import Canvas
 
-from app.meetings.packets.documents.joining import About, Joiner, Link, Unreadable, opened
-from app.meetings.packets.domain import Mark
+from app.meetings.packets.documents.joining import Joiner, Link, PdfMetadata, Unreadable, parse_pdf
+from app.meetings.packets.domain import Bookmark
 
 pytestmark = pytest.mark.slow  # whole PDFs are drawn and read, by libraries that load slowly
 
-START = (Mark("Början", 1),)
-ABOUT = About("Handlingar åäö", "Förbundet", "D:20170215110000Z", "0123456789abcdef" * 2)
+START = (Bookmark("Början", 1),)
+ABOUT = PdfMetadata("Handlingar åäö", "Förbundet", "D:20170215110000Z", "0123456789abcdef" * 2)
 
 
 def drawn(*texts: str, size: tuple[float, float] = A4, turned: int = 0) -> bytes:
@@ -39,7 +39,7 @@ def written(writer: pypdf.PdfWriter) -> bytes:
 
 
 def joined(*parts: bytes, stamps: tuple[str, ...] = (), marks=START, links=None):
-    sources = [opened(part) for part in parts]
+    sources = [parse_pdf(part) for part in parts]
     stream = BytesIO()
     total = sum(len(source.pages) for source in sources)
     joiner = Joiner(stream, total=total, about=ABOUT)
@@ -74,9 +74,9 @@ def test_the_same_parts_give_the_same_bytes():
 
 def test_bookmarks_of_two_levels_lead_to_their_pages():
     marks = (
-        Mark("Början", 1),
-        Mark("6. Ansökan – åäö", 1, (Mark("Bilaga 1", 2),)),
-        Mark("Slut", 3),
+        Bookmark("Början", 1),
+        Bookmark("6. Ansökan – åäö", 1, (Bookmark("Bilaga 1", 2),)),
+        Bookmark("Slut", 3),
     )
     reader = pypdf.PdfReader(BytesIO(joined(drawn("1", "2"), drawn("3"), marks=marks)))
 
@@ -178,23 +178,23 @@ def test_a_file_with_a_password_is_told_from_a_damaged_one():
     writer = pypdf.PdfWriter(BytesIO(drawn("Hemlig")))
     writer.encrypt("hemligt", algorithm="RC4-128")
     with pytest.raises(Unreadable) as locked:
-        opened(written(writer))
+        parse_pdf(written(writer))
     assert locked.value.locked
 
     for broken in (b"%PDF-1.4\n%%EOF\n", drawn("Text")[:300], b"", b"%PDF-1.7\n" + b"x" * 99):
         with pytest.raises(Unreadable) as damaged:
-            opened(broken)
+            parse_pdf(broken)
         assert not damaged.value.locked
 
 
 def test_a_file_without_pages_is_no_paper():
     with pytest.raises(Unreadable):
-        opened(written(pypdf.PdfWriter()))
+        parse_pdf(written(pypdf.PdfWriter()))
 
 
 def test_fewer_pages_than_promised_is_a_mistake():
     joiner = Joiner(BytesIO(), total=2, about=ABOUT)
-    joiner.add(opened(drawn("En sida")))
+    joiner.add(parse_pdf(drawn("En sida")))
 
     with pytest.raises(ValueError, match="1 pages"):
         joiner.close(START)

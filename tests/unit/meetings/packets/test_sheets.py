@@ -9,10 +9,10 @@ import pypdf
 import pytest
 from PIL import Image
 
-from app.meetings.packets.documents import image_sheet, notice_sheet, text_sheets
-from app.meetings.packets.documents.binding import front, pages_of_items
-from app.meetings.packets.documents.joining import opened
-from app.meetings.packets.domain import Contents, Mark, PacketChapter
+from app.meetings.packets.documents import render_image_page, render_notice_page, render_text_pages
+from app.meetings.packets.documents.binding import find_item_pages, render_front_pages
+from app.meetings.packets.documents.joining import parse_pdf
+from app.meetings.packets.domain import Bookmark, Contents, PacketChapter
 from tests.unit.meetings.packets.test_joining import drawn
 
 pytestmark = pytest.mark.slow  # whole PDFs are drawn and read, by libraries that load slowly
@@ -36,7 +36,7 @@ def picture(mode: str, size: tuple[int, int], kind: str = "PNG", **how) -> bytes
 
 @pytest.mark.parametrize("mode", ["RGB", "L", "RGBA", "P", "1", "LA"])
 def test_a_picture_of_any_colours_becomes_one_page(mode):
-    (page,) = reader(image_sheet(picture(mode, (40, 20)))).pages
+    (page,) = reader(render_image_page(picture(mode, (40, 20)))).pages
 
     assert page.mediabox.width > page.mediabox.height
 
@@ -44,7 +44,7 @@ def test_a_picture_of_any_colours_becomes_one_page(mode):
 def test_an_upright_photograph_stands_on_an_upright_page():
     exif = Image.Exif()
     exif[0x0112] = 6  # taken with the telephone on its side
-    (page,) = reader(image_sheet(picture("RGB", (40, 20), "JPEG", exif=exif))).pages
+    (page,) = reader(render_image_page(picture("RGB", (40, 20), "JPEG", exif=exif))).pages
 
     assert page.mediabox.height > page.mediabox.width
 
@@ -55,7 +55,7 @@ def test_a_picture_with_a_colour_that_is_see_through_keeps_it():
     stream = BytesIO()
     palette.save(stream, "PNG", transparency=0)
 
-    assert b"/SMask" in image_sheet(stream.getvalue())
+    assert b"/SMask" in render_image_page(stream.getvalue())
 
 
 @pytest.mark.parametrize(
@@ -64,32 +64,32 @@ def test_a_picture_with_a_colour_that_is_see_through_keeps_it():
 )
 def test_a_damaged_picture_is_refused(content):
     with pytest.raises(ValueError, match="no picture"):
-        image_sheet(content)
+        render_image_page(content)
 
 
 @pytest.mark.slow
 def test_a_picture_that_would_fill_the_memory_is_refused():
     with pytest.raises(ValueError, match="no picture"):
-        image_sheet(picture("1", (9000, 9000)))
+        render_image_page(picture("1", (9000, 9000)))
 
 
 def test_text_is_broken_into_lines_and_pages():
     content = ("Lång rad " * 30 + "\n\tåäö 😀\n") * 40
-    pages = reader(text_sheets(content.encode())).pages
+    pages = reader(render_text_pages(content.encode())).pages
 
     assert len(pages) > 1
     assert "åäö ?" in pages[0].extract_text()
 
 
 def test_an_empty_text_is_an_empty_page():
-    assert len(reader(text_sheets(b"\n")).pages) == 1
-    assert len(reader(text_sheets(b"\x81\xfe")).pages) == 1
+    assert len(reader(render_text_pages(b"\n")).pages) == 1
+    assert len(reader(render_text_pages(b"\x81\xfe")).pages) == 1
 
 
 def test_the_page_in_place_of_a_paper_says_why_and_where():
-    made = notice_sheet(
+    made = render_notice_page(
         "Bilaga 3, 😀" + "Lång titel " * 20, "Filen är skadad.", where="Öppna den:",
-        address="https://klubba.example/sammantraden/2017-02-24/bilaga/3",
+        url="https://klubba.example/sammantraden/2017-02-24/bilaga/3",
     )  # fmt: skip
     (page,) = reader(made).pages
 
@@ -101,9 +101,9 @@ def test_the_page_in_place_of_a_paper_says_why_and_where():
 
 def test_the_front_tells_the_meeting_and_leads_to_every_part():
     rows = [
-        Mark("Kallelse", 2, (Mark("Bilaga 1, " + "Långt namn " * 20, 6),)),
+        Bookmark("Kallelse", 2, (Bookmark("Bilaga 1, " + "Långt namn " * 20, 6),)),
     ]
-    made = front(CONTENTS, rows, made_at=NOON)
+    made = render_front_pages(CONTENTS, rows, made_at=NOON)
 
     words = reader(made.content).pages[0].extract_text()
     for expected in (
@@ -117,14 +117,16 @@ def test_the_front_tells_the_meeting_and_leads_to_every_part():
 
 
 def test_long_contents_go_on_on_the_next_page():
-    made = front(CONTENTS, [Mark(f"Bilaga {n}, Underlag", n) for n in range(1, 99)], made_at=NOON)
+    made = render_front_pages(
+        CONTENTS, [Bookmark(f"Bilaga {n}, Underlag", n) for n in range(1, 99)], made_at=NOON
+    )
 
     assert made.pages == len(reader(made.content).pages) > 1
     assert sum(len(links) for links in made.links.values()) == 98
 
 
 def test_items_are_found_in_the_summons_and_others_follow_the_one_before():
-    summons = opened(drawn("1. Val av justerare", "2. Ansökan om medel"))
+    summons = parse_pdf(drawn("1. Val av justerare", "2. Ansökan om medel"))
     chapters = [
         PacketChapter("1", "Val av justerare", ()),
         PacketChapter("2", "Ansökan  om medel", ()),
@@ -132,4 +134,4 @@ def test_items_are_found_in_the_summons_and_others_follow_the_one_before():
         PacketChapter("", "Bilagor utan ärende", ()),
     ]
 
-    assert pages_of_items(summons, chapters) == [0, 1, 1, 1]
+    assert find_item_pages(summons, chapters) == [0, 1, 1, 1]

@@ -8,7 +8,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.meetings.reader.domain import changes, digests, kept_offline, may_be_cleared
+from app.meetings.reader.domain import (
+    compute_digests,
+    describe_changes_since_read,
+    may_be_cleared,
+    may_keep_offline,
+)
 
 FACTS = {
     "heading": "Val av justerare",
@@ -20,23 +25,23 @@ FACTS = {
 
 
 def shown(**values):
-    return {"7": digests(**{**FACTS, **values})}
+    return {"7": compute_digests(**{**FACTS, **values})}
 
 
 def test_nothing_is_said_the_first_time():
-    assert changes(None, shown()) == {}
+    assert describe_changes_since_read(None, shown()) == {}
 
 
 def test_the_same_again_says_nothing():
-    assert changes(shown(), shown()) == {}
+    assert describe_changes_since_read(shown(), shown()) == {}
 
 
 def test_an_item_that_was_not_there_is_new():
-    assert changes({}, shown()) == {"7": "Nytt sedan du läste"}
+    assert describe_changes_since_read({}, shown()) == {"7": "Nytt sedan du läste"}
 
 
 def test_an_item_that_is_gone_is_not_told():
-    assert changes(shown(), {}) == {}
+    assert describe_changes_since_read(shown(), {}) == {}
 
 
 @pytest.mark.parametrize(
@@ -50,13 +55,15 @@ def test_an_item_that_is_gone_is_not_told():
     ],
 )
 def test_each_part_is_told_by_its_word(part, value, word):
-    assert changes(shown(), shown(**{part: value})) == {"7": f"Ändrat sedan du läste: {word}"}
+    assert describe_changes_since_read(shown(), shown(**{part: value})) == {
+        "7": f"Ändrat sedan du läste: {word}"
+    }
 
 
 def test_several_parts_make_one_sentence():
     now = shown(heading="Val", text="Nytt.", annexes=[])
 
-    assert changes(shown(), now) == {
+    assert describe_changes_since_read(shown(), now) == {
         "7": "Ändrat sedan du läste: rubriken, bakgrunden och bilagorna"
     }
 
@@ -64,18 +71,18 @@ def test_several_parts_make_one_sentence():
 def test_a_part_that_was_not_known_when_it_was_read_counts_as_changed():
     before = {"7": {"heading": shown()["7"]["heading"]}}
 
-    assert "bilagorna" in changes(before, shown())["7"]
+    assert "bilagorna" in describe_changes_since_read(before, shown())["7"]
 
 
 def test_what_release_1_kept_of_a_background_is_no_change():
     before = {part: value for part, value in shown()["7"].items() if part != "text"}
 
-    assert changes({"7": before | {"background": "0" * 16}}, shown()) == {}
+    assert describe_changes_since_read({"7": before | {"background": "0" * 16}}, shown()) == {}
 
 
 @given(st.lists(st.text(), max_size=4), st.lists(st.text(), max_size=4))
 def test_two_proposals_are_the_same_only_when_every_clause_is(one, other):
-    said = changes(shown(proposal=one), shown(proposal=other))
+    said = describe_changes_since_read(shown(proposal=one), shown(proposal=other))
 
     assert bool(said) is (one != other)
 
@@ -83,8 +90,8 @@ def test_two_proposals_are_the_same_only_when_every_clause_is(one, other):
 def test_papers_are_kept_on_the_device_until_the_day_has_ended():
     day = date(2017, 2, 24)
 
-    assert kept_offline(day, day)
-    assert not kept_offline(day, date(2017, 2, 25))
+    assert may_keep_offline(day, day)
+    assert not may_keep_offline(day, date(2017, 2, 25))
 
 
 def test_a_browser_may_clear_what_nobody_opens_for_seven_days():

@@ -13,15 +13,15 @@ from app.meetings.minutes.domain.freezing import attestation_dates
 from app.meetings.review.domain import (
     FRONT,
     WaitingSigner,
-    changed_places,
-    changed_words,
-    differences,
-    fingerprints,
-    labels_of,
-    parts_of,
-    reminder_day,
-    texts,
-    to_remind,
+    compute_fingerprints,
+    describe_changed_places,
+    diff_part,
+    extract_texts,
+    is_reminder_due,
+    latest_reminder_day,
+    list_changed_places,
+    map_labels_by_place,
+    map_parts_by_place,
 )
 
 HELD = date(2026, 11, 2)
@@ -60,13 +60,13 @@ def with_paragraph(**values):
 
 
 def test_what_can_be_commented_is_the_front_page_and_each_paragraph():
-    assert list(parts_of(DATA)) == [FRONT, 58, 59]
-    assert labels_of(DATA) == {FRONT: "Första sidan", 58: "§ 58", 59: "§ 59"}
-    assert list(parts_of({})) == [FRONT]
+    assert list(map_parts_by_place(DATA)) == [FRONT, 58, 59]
+    assert map_labels_by_place(DATA) == {FRONT: "Första sidan", 58: "§ 58", 59: "§ 59"}
+    assert list(map_parts_by_place({})) == [FRONT]
 
 
 def test_the_text_of_a_paragraph_reads_as_people_read_it():
-    assert texts(58, ROW) == {
+    assert extract_texts(58, ROW) == {
         "Rubrik": "Budget 2027",
         "Närvaro": "Kent Arvidsson lämnade sammanträdet.",
         "Bakgrund": "Kansliet har räknat.\nTvå insatser",
@@ -74,46 +74,49 @@ def test_the_text_of_a_paragraph_reads_as_people_read_it():
         "Beslut": "anta budgeten",
         "Bilagor": "Bilaga 1, Budget",
     }
-    assert texts(FRONT, DATA) == {
+    assert extract_texts(FRONT, DATA) == {
         "Plats och tid": "Kansliet, kl. 9–12",
         "Beslutande": "Bo, ordförande, för Mia\nAnn, ledamot, §§ 1–3",
     }
-    assert texts(58, {"rubrik": 7}) == {}
+    assert extract_texts(58, {"rubrik": 7}) == {}
 
 
 def test_the_number_of_a_point_and_the_address_of_a_link_are_read_too():
     blocks = parse_prose("3. Se [webben](https://x.example)", marked=True)
-    assert texts(58, {**ROW, "bakgrund": blocks})["Bakgrund"] == "3. Se webben\nhttps://x.example"
+    assert (
+        extract_texts(58, {**ROW, "bakgrund": blocks})["Bakgrund"]
+        == "3. Se webben\nhttps://x.example"
+    )
 
 
 def test_only_what_reads_differently_has_another_mark():
-    before = fingerprints(DATA)
+    before = compute_fingerprints(DATA)
 
-    assert changed_places(before, DATA) == []
-    assert changed_places(before, with_paragraph(beslut=["avslå budgeten"])) == [58]
-    assert changed_places(before, {**DATA, "plats_och_tid": "Rådhuset"}) == [FRONT]
-    assert changed_places({}, DATA) == [FRONT, 58, 59]
+    assert list_changed_places(before, DATA) == []
+    assert list_changed_places(before, with_paragraph(beslut=["avslå budgeten"])) == [58]
+    assert list_changed_places(before, {**DATA, "plats_och_tid": "Rådhuset"}) == [FRONT]
+    assert list_changed_places({}, DATA) == [FRONT, 58, 59]
 
 
 def test_what_has_changed_is_said_in_words():
-    before = fingerprints(DATA)
+    before = compute_fingerprints(DATA)
 
-    assert changed_words(before, DATA) == "inget har ändrats sedan dess"
+    assert describe_changed_places(before, DATA) == "inget har ändrats sedan dess"
     both = {**DATA, "paragrafer": [{**row, "dnr": "2026/7"} for row in DATA["paragrafer"]]}
-    assert changed_words(before, both) == "§ 58 och § 59 har ändrats sedan dess"
+    assert describe_changed_places(before, both) == "§ 58 och § 59 har ändrats sedan dess"
     assert join_words(["a", "b", "c"]) == "a, b och c"
     assert join_words([]) == ""
 
 
 def test_the_old_and_the_new_wording_are_marked_word_by_word():
-    found = differences(58, ROW, {**ROW, "beslut": ["anta en budget"], "bilagor": []})
+    found = diff_part(58, ROW, {**ROW, "beslut": ["anta en budget"], "bilagor": []})
 
     assert [one.label for one in found] == ["Beslut", "Bilagor"]
     assert [part.text for part in found[0].before if part.changed] == ["budgeten"]
     assert [part.text for part in found[0].after if part.changed] == ["en budget"]
     assert (found[1].after, found[1].before[0].changed) == ((), True)
-    assert differences(58, ROW, ROW) == []
-    assert len(differences(58, None, ROW)) == len(texts(58, ROW))
+    assert diff_part(58, ROW, ROW) == []
+    assert len(diff_part(58, None, ROW)) == len(extract_texts(58, ROW))
 
 
 @pytest.mark.parametrize(
@@ -131,14 +134,14 @@ def test_the_old_and_the_new_wording_are_marked_word_by_word():
     ],
 )
 def test_rule_k7_reminders_come_from_day_ten_at_the_end_and_then_once_a_week(today, planned):
-    assert reminder_day(DATES, today) == planned
+    assert latest_reminder_day(DATES, today) == planned
 
 
 def test_rule_k7_a_short_time_reminds_no_earlier_than_it_begins():
     short = attestation_dates(HELD, Charter(attestation_days=1, attestation_reminder_days=1))
 
-    assert reminder_day(short, HELD) is None
-    assert reminder_day(short, HELD + timedelta(days=1)) == HELD + timedelta(days=1)
+    assert latest_reminder_day(short, HELD) is None
+    assert latest_reminder_day(short, HELD + timedelta(days=1)) == HELD + timedelta(days=1)
 
 
 def waiting(email="bo@alvbygden.example", reminded_on=None):
@@ -148,9 +151,9 @@ def waiting(email="bo@alvbygden.example", reminded_on=None):
 def test_rule_k7_nobody_is_reminded_twice_for_the_same_day_or_without_an_address():
     first = DATES.remind_on
 
-    assert to_remind(waiting(), DATES, first)
-    assert not to_remind(waiting(reminded_on=first), DATES, first)
-    assert not to_remind(waiting(reminded_on=first), DATES, first + timedelta(days=1))
-    assert to_remind(waiting(reminded_on=first), DATES, DATES.last_day)
-    assert not to_remind(waiting(email=""), DATES, first)
-    assert not to_remind(waiting(), DATES, HELD)
+    assert is_reminder_due(waiting(), DATES, first)
+    assert not is_reminder_due(waiting(reminded_on=first), DATES, first)
+    assert not is_reminder_due(waiting(reminded_on=first), DATES, first + timedelta(days=1))
+    assert is_reminder_due(waiting(reminded_on=first), DATES, DATES.last_day)
+    assert not is_reminder_due(waiting(email=""), DATES, first)
+    assert not is_reminder_due(waiting(), DATES, HELD)

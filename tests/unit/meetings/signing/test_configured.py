@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from app.config import Settings, SettingsError
-from app.meetings.signing.services.ways import read
+from app.meetings.signing.services.methods import load_signing_config
 
 UPLOAD = """
 [uploaded]
@@ -22,14 +22,14 @@ def settings(path):
 
 
 def test_without_a_file_nothing_outside_is_offered():
-    assert not read(settings(None)).offered.asks_outside
+    assert not load_signing_config(settings(None)).offered.asks_outside
 
 
 def test_files_lie_beside_the_settings(tmp_path):
     (tmp_path / "signing.toml").write_text(UPLOAD)
     (tmp_path / "trust.pem").write_text("")
 
-    found = read(settings(tmp_path / "signing.toml"))
+    found = load_signing_config(settings(tmp_path / "signing.toml"))
 
     assert found.offered.upload.trust == str(tmp_path / "trust.pem")
     assert found.token == "t"
@@ -50,4 +50,4 @@ def test_what_is_wrong_with_the_file_is_named(tmp_path, text, words):
         path.write_text(text)
 
     with pytest.raises(SettingsError, match=words):
-        read(settings(path))
+        load_signing_config(settings(path))

@@ -12,14 +12,14 @@ from app.meetings.minutes.models import Attestation
 from app.meetings.signing.domain import (
     METHOD_EXPLAINED,
     SENTENCES,
-    Checked,
-    Offered,
-    again_after,
-    how_signed,
+    SignatureCheck,
+    SigningOptions,
+    describe_signature,
     initials,
     matches_certified_name,
-    offered_from,
-    refuse_faulty,
+    parse_signing_options,
+    require_valid_signature,
+    retry_delay,
     sha256_groups,
 )
 
@@ -58,7 +58,7 @@ def test_a_signature_is_told_by_what_it_is():
     def told(method, assurance=""):
         day = date(2016, 11, 21)
         given = Attestation(method=method, assurance=assurance, attested_on=day, registered_at=at)
-        return how_signed(given)
+        return describe_signature(given)
 
     assert told(AttestationMethod.IN_TOOL, "password_totp") == (
         "Justerat i Klubba 2016-11-21 kl. 14.02, med lösenord och engångskod"
@@ -83,7 +83,7 @@ def test_initials_and_the_groups_of_a_checksum():
 
 
 def test_a_service_is_asked_more_seldom_the_longer_it_is_silent():
-    pauses = [again_after(tries) for tries in range(9)]
+    pauses = [retry_delay(tries) for tries in range(9)]
     assert pauses[0] == timedelta(minutes=1)
     assert pauses == sorted(pauses)
     assert pauses[-1] == timedelta(hours=1)
@@ -93,7 +93,11 @@ HERE = [AttestationMethod.IN_TOOL, AttestationMethod.ON_PAPER, AttestationMethod
 
 
 def test_without_settings_everything_is_offered_that_needs_no_described_service():
-    for found in (Offered(), offered_from({}), offered_from({"methods": HERE})):
+    for found in (
+        SigningOptions(),
+        parse_signing_options({}),
+        parse_signing_options({"methods": HERE}),
+    ):
         assert found.methods == tuple(HERE)
         assert found.faults == ()
         assert "remote" not in found
@@ -101,8 +105,8 @@ def test_without_settings_everything_is_offered_that_needs_no_described_service(
 
 
 def test_a_service_that_is_described_is_offered_unless_left_out():
-    both = offered_from({"remote": REMOTE, "uploaded": UPLOAD})
-    paper = offered_from({"methods": ["on_paper"], "remote": REMOTE})
+    both = parse_signing_options({"remote": REMOTE, "uploaded": UPLOAD})
+    paper = parse_signing_options({"methods": ["on_paper"], "remote": REMOTE})
 
     assert both.methods == tuple(AttestationMethod)
     assert both.asks_outside
@@ -122,15 +126,17 @@ def test_a_service_that_is_described_is_offered_unless_left_out():
     ],
 )
 def test_what_is_wrong_with_the_settings_is_named(table, words):
-    assert words in "; ".join(offered_from(table).faults)
+    assert words in "; ".join(parse_signing_options(table).faults)
 
 
 def test_nothing_goes_in_the_clear_but_to_the_machine_itself():
     near = {**UPLOAD, "address": "http://127.0.0.1:8099/api"}
-    assert offered_from({"uploaded": near}).faults == ()
+    assert parse_signing_options({"uploaded": near}).faults == ()
 
 
-GOOD = Checked("Bo Erik Almqvist", whole=True, valid=True, trusted=True, in_force=True, at=None)
+GOOD = SignatureCheck(
+    "Bo Erik Almqvist", whole=True, valid=True, trusted=True, in_force=True, at=None
+)
 
 
 @pytest.mark.parametrize(
@@ -146,9 +152,11 @@ GOOD = Checked("Bo Erik Almqvist", whole=True, valid=True, trusted=True, in_forc
 def test_rule_att_what_is_wrong_with_a_signature_is_named(wrong, code):
     from dataclasses import replace
 
-    refuse_faulty(GOOD, wanted="Bo Almqvist", service="Legitjänsten")
+    require_valid_signature(GOOD, expected_name="Bo Almqvist", service="Legitjänsten")
     with pytest.raises(DomainError) as refused:
-        refuse_faulty(replace(GOOD, **wrong), wanted="Bo Almqvist", service="Legitjänsten")
+        require_valid_signature(
+            replace(GOOD, **wrong), expected_name="Bo Almqvist", service="Legitjänsten"
+        )
 
     assert refused.value.code == code
     assert code in SENTENCES

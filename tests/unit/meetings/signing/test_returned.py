@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 import pytest
 
-from app.meetings.signing.domain import Checked, as_returned, in_words
+from app.meetings.signing.domain import SignatureCheck, assess_returned_file, format_page_numbers
 
 
 class Page(NamedTuple):
@@ -16,11 +16,13 @@ class Page(NamedTuple):
 
 
 PEOPLE = {1: "Bo Almqvist", 2: "Maj Lindell"}
-SEAL = Checked("Underskrift AB", whole=True, valid=True, trusted=False, in_force=True, at=None)
+SEAL = SignatureCheck(
+    "Underskrift AB", whole=True, valid=True, trusted=False, in_force=True, at=None
+)
 
 
 def test_what_was_sent_and_is_whole_is_confirmed_and_what_is_added_is_to_be_read():
-    found = as_returned(
+    found = assess_returned_file(
         [Page(1, ("Verifikat", "0912"), True), Page(2, ("Verifikat", "0912"), True), Page(3)],
         ["Undertecknat av Bo Erik Almqvist med e-legitimation"],
         [SEAL],
@@ -41,10 +43,10 @@ def test_what_was_sent_and_is_whole_is_confirmed_and_what_is_added_is_to_be_read
 
 
 def test_a_broken_or_missing_seal_and_a_drawing_are_to_be_looked_at():
-    broken = Checked("Bluff", whole=False, valid=True, trusted=False, in_force=True, at=None)
+    broken = SignatureCheck("Bluff", whole=False, valid=True, trusted=False, in_force=True, at=None)
 
-    drawn = as_returned([Page(1, more=True)], ["x" * 30 + " y" * 400], [broken], {})
-    bare = as_returned([Page(1)], [], [], {})
+    drawn = assess_returned_file([Page(1, more=True)], ["x" * 30 + " y" * 400], [broken], {})
+    bare = assess_returned_file([Page(1)], [], [], {})
 
     assert drawn.look[0] == "På sidan 1 har grafik lagts till."
     assert drawn.look[1].endswith(" …”")
@@ -57,4 +59,4 @@ def test_a_broken_or_missing_seal_and_a_drawing_are_to_be_looked_at():
     [([4], "sidan 4"), ([1, 2, 3, 5], "sidorna 1–3 och 5"), ([1, 3, 5], "sidorna 1, 3 och 5")],
 )
 def test_pages_are_told_in_words(numbers, words):
-    assert in_words(numbers) == words
+    assert format_page_numbers(numbers) == words

@@ -8,7 +8,7 @@ import pytest
 
 from app.finance.books.domain.showing import balances
 from app.finance.statements.domain import PaperKind
-from app.meetings.calendar.domain import NOT_OURS, DutyKind, duties
+from app.meetings.calendar.domain import NOT_OURS, DutyKind, build_duties
 from app.reporting.annual_report.domain import DocumentState as State
 from app.reporting.year_end import domain
 from app.reporting.year_end.domain import Facts, Stage, Written
@@ -24,7 +24,9 @@ def facts(today, *, year=2026, done=None, began=date.min, **given):
     asked = {
         one.kind: one
         for during in (year - 1, year + 1)
-        for one in duties(during, {kind: (DAY, why) for kind, why in (done or {}).items()}, began)
+        for one in build_duties(
+            during, {kind: (DAY, why) for kind, why in (done or {}).items()}, began
+        )
         if domain.duty_year(year, one.kind) == during
     }
     documents = {kind: given.pop(kind) for kind in PaperKind if kind in given}

@@ -12,10 +12,10 @@ from app.kernel.core.errors import DomainError
 from app.meetings.legacy_minutes.domain import (
     EarlierAttendee,
     EarlierParagraphFacts,
+    format_paragraph_range,
     join_text,
-    masked,
+    mask_nested,
     skip_heading,
-    span,
 )
 from app.site.imports import documents
 from app.site.imports.domain import minutes
@@ -262,15 +262,15 @@ def test_rule_o3_secrecy_is_seen_however_it_is_said(said):
 
 
 def test_personnummer_are_masked_however_deep_they_stand():
-    assert "1212" not in str(masked({"rows": (("Eva 19121212-1212", 4),)}))
-    assert "står kvar i filen" in row(FRONT, f"§ 1 Plan\n{masked('121212-1212')}").doubts[""]
+    assert "1212" not in str(mask_nested({"rows": (("Eva 19121212-1212", 4),)}))
+    assert "står kvar i filen" in row(FRONT, f"§ 1 Plan\n{mask_nested('121212-1212')}").doubts[""]
 
 
 def test_words_of_an_attendee_and_of_few_paragraphs():
     one = EarlierAttendee("Siv Alm", replaces="Per Holm", recused_from=(5,), takes_minutes=True)
 
     assert one.words == "ledamot, tjänstgör för Per Holm, jäv i § 5, sekreterare"
-    assert (span([4]), span([])) == ("§ 4", "")
+    assert (format_paragraph_range([4]), format_paragraph_range([])) == ("§ 4", "")
 
 
 def test_words_and_names_that_a_narrow_column_has_parted_are_whole_again():

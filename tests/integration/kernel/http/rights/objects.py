@@ -22,9 +22,9 @@ from app.kernel.core import clock
 from app.kernel.database.db import Base
 from app.meetings.agenda.domain import MeetingState
 from app.meetings.agenda.models import Meeting
-from app.meetings.agenda.queries import last_document
+from app.meetings.agenda.queries import find_last_summons_with_document
 from app.meetings.agenda.services import agenda
-from app.meetings.minutes.queries import current_version
+from app.meetings.minutes.queries import find_current_version
 from app.meetings.minutes.services import freezing
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.services import writing
@@ -76,8 +76,8 @@ def add_missing_objects(session):
     invitations.invite(session, actor=owner, application_id=draft_id, colleague=colleague)
     moving.add(session, actor=director, readings=[])
     frozen = session.scalar(select(Meeting).filter_by(state=MeetingState.FROZEN))
-    freezing.unlock(session, actor=director, meeting=frozen, reason="Ett namn är fel")
-    freezing.freeze(session, actor=director, meeting=frozen)
+    freezing.unlock_minutes(session, actor=director, meeting=frozen, reason="Ett namn är fel")
+    freezing.freeze_minutes(session, actor=director, meeting=frozen)
     session.execute(text("UPDATE pdf_export SET state = 'done', file_version_id = source_id"))
     writing.begin(session, actor=director, kind=PaperKind.ANNUAL, year=YEAR)
     add = partial(insert_row, session)
@@ -144,7 +144,7 @@ def add_meeting_objects(session, director):
     copies = "SELECT DISTINCT sha256, :pdf FROM file_version f JOIN annex ON file_version_id = f.id"
     session.execute(text(f"INSERT INTO pdf_copy {copies}"), {"pdf": pdf.sha256})
 
-    summons = last_document(session, summoned.id)
+    summons = find_last_summons_with_document(session, summoned.id)
     public = store_pdf(session, director, summons.data | {"offentligt": "Offentligt"})
     sent = {"kind": "revised", "sent_at": now, "sent_by": director.name, "late": False}
     add(
@@ -173,7 +173,7 @@ def add_meeting_objects(session, director):
 
 def add_signing_objects(session, director, meeting):
     """Add a request to a signing service, and a signed file that has come back."""
-    version = current_version(session, meeting.id)
+    version = find_current_version(session, meeting.id)
     attested_id = session.scalar(text("SELECT max(minutes_version_id) FROM attested_document"))
     for version_id in (version.id, attested_id):  # the auditors read only attested minutes
         returned = {"minutes_version": version_id, "confirmed": [], "look": [], "named": []}

@@ -24,97 +24,103 @@ if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
 
-def _try(action: Callable[..., Any], meeting: Meeting, **arguments: Any) -> bool:
+def _run_or_flash(service: Callable[..., Any], meeting: Meeting, **arguments: Any) -> bool:
     """Run a minutes service; flash its error and return False if it is refused."""
     try:
-        routes.do(action, meeting, **arguments)
+        routes.run_in_transaction(service, meeting, **arguments)
     except DomainError as error:
         flash(format_error(error), "warning")
         return False
     return True
 
 
-def _return(facts: MinutesFacts, anchor: str, **query: Any) -> ViewResponse:
+def _redirect_to_editor(facts: MinutesFacts, anchor: str, **query: Any) -> ViewResponse:
     """Redirect to the editor, keeping the same § open."""
-    opened = facts.paragraph(request.form.get("open", 0, type=int))
-    place = opened.place if opened else None
+    open_paragraph = facts.paragraph(request.form.get("open", 0, type=int))
+    place = open_paragraph.place if open_paragraph else None
     return routes.see_other(
         url_for("minutes.edit", day=facts.held_on, oppen=place, _anchor=anchor, **query)
     )
 
 
-@routes.pages.post(f"{routes.PAGE}/klar")
+@routes.pages.post(f"{routes.EDITOR_PATH}/klar")
 @requires(WRITE_MINUTES)
 def finish_paragraph(day: date) -> ViewResponse:
     """Apply a one-click outcome to a §, and go on to the next."""
-    meeting, facts = routes.being_written(day)
-    paragraph = db.or_404(routes.paragraph_sent(facts))
+    meeting, facts = routes.load_writable_or_redirect(day)
+    paragraph = db.or_404(routes.find_posted_paragraph(facts))
     shortcut = db.or_404(request.form.get("do", type=Shortcut))
-    if not _try(shortcuts.apply_shortcut, meeting, paragraph_id=paragraph.id, shortcut=shortcut):
-        return _return(facts, f"rad-{paragraph.place}")
+    if not _run_or_flash(
+        shortcuts.apply_shortcut, meeting, paragraph_id=paragraph.id, shortcut=shortcut
+    ):
+        return _redirect_to_editor(facts, f"rad-{paragraph.place}")
     following = facts.beside(paragraph, 1) or paragraph
-    return _return(facts, f"rad-{following.place}", klar=paragraph.id)
+    return _redirect_to_editor(facts, f"rad-{following.place}", klar=paragraph.id)
 
 
-@routes.pages.post(f"{routes.PAGE}/klara")
+@routes.pages.post(f"{routes.EDITOR_PATH}/klara")
 @requires(WRITE_MINUTES)
 def finish_paragraphs(day: date) -> ViewResponse:
     """Apply the one-click outcomes to all the §§ that were listed beside the button."""
-    meeting, facts = routes.being_written(day)
-    listed = request.form.getlist("paragraph", type=int)
-    finished = routes.do(shortcuts.apply_shortcuts, meeting, paragraph_ids=listed)
-    return _return(facts, "saknas", klar=finished)
+    meeting, facts = routes.load_writable_or_redirect(day)
+    paragraph_ids = request.form.getlist("paragraph", type=int)
+    finished_ids = routes.run_in_transaction(
+        shortcuts.apply_shortcuts, meeting, paragraph_ids=paragraph_ids
+    )
+    return _redirect_to_editor(facts, "saknas", klar=finished_ids)
 
 
-@routes.pages.post(f"{routes.PAGE}/angra")
+@routes.pages.post(f"{routes.EDITOR_PATH}/angra")
 @requires(WRITE_MINUTES)
 def take_back(day: date) -> ViewResponse:
     """Undo the one-click outcomes of the posted §§."""
-    meeting, facts = routes.being_written(day)
-    first = db.or_404(routes.paragraph_sent(facts))
-    _try(shortcuts.take_back, meeting, paragraph_ids=request.form.getlist("paragraph", type=int))
-    return _return(facts, f"rad-{first.place}")
+    meeting, facts = routes.load_writable_or_redirect(day)
+    first = db.or_404(routes.find_posted_paragraph(facts))
+    _run_or_flash(
+        shortcuts.undo_shortcuts, meeting, paragraph_ids=request.form.getlist("paragraph", type=int)
+    )
+    return _redirect_to_editor(facts, f"rad-{first.place}")
 
 
-@routes.pages.post(f"{routes.PAGE}/justerare")
+@routes.pages.post(f"{routes.EDITOR_PATH}/justerare")
 @requires(WRITE_MINUTES)
 def choose_attesters(day: date) -> ViewResponse:
-    meeting, facts = routes.being_written(day)
+    meeting, facts = routes.load_writable_or_redirect(day)
     if chosen := request.form.getlist("attester", type=int):
-        _try(shortcuts.choose_attesters, meeting, attester_ids=chosen)
+        _run_or_flash(shortcuts.choose_attesters, meeting, attester_ids=chosen)
     else:
         flash("Välj vem som justerar.", "warning")
-    return _return(facts, "justerare-1")
+    return _redirect_to_editor(facts, "justerare-1")
 
 
-@routes.pages.post(f"{routes.PAGE}/narvaro")
+@routes.pages.post(f"{routes.EDITOR_PATH}/narvaro")
 @requires(WRITE_MINUTES)
 def tick_presence(day: date) -> ViewResponse:
     """Save only the presence ticks that changed, so that another writer's ticks are kept."""
-    meeting, facts = routes.being_written(day)
-    present = set(request.form.getlist("present", type=int))
-    changed = set(request.form.getlist("changed", type=int)) or present.symmetric_difference(
-        request.form.getlist("was_present", type=int)
-    )
+    meeting, facts = routes.load_writable_or_redirect(day)
+    present_ids = set(request.form.getlist("present", type=int))
+    changed_ids = set(
+        request.form.getlist("changed", type=int)
+    ) or present_ids.symmetric_difference(request.form.getlist("was_present", type=int))
     marks = [
         attendance.RosterMark(
             person.id,
-            present=person.id in present,
-            replaces_id=person.replaces_id if person.present and person.id in present else None,
+            present=person.id in present_ids,
+            replaces_id=person.replaces_id if person.present and person.id in present_ids else None,
         )
         for person in facts.attendees
-        if person.id in changed
+        if person.id in changed_ids
     ]
-    _try(attendance.mark_presence, meeting, marks=marks)
-    return _return(facts, "narvaro")
+    _run_or_flash(attendance.mark_presence, meeting, marks=marks)
+    return _redirect_to_editor(facts, "narvaro")
 
 
-@routes.pages.route(f"{routes.ONE}/kom-eller-gick", methods=GET_POST)
+@routes.pages.route(f"{routes.PARAGRAPH_PATH}/kom-eller-gick", methods=GET_POST)
 @requires(WRITE_MINUTES)
 def movement(day: date, place: int) -> ViewResponse:
     """Record that somebody arrived or left at this §."""
-    meeting, facts = routes.being_written(day)
-    paragraph = routes.paragraph_sent(facts) or routes.paragraph_at(facts, place)
+    meeting, facts = routes.load_writable_or_redirect(day)
+    paragraph = routes.find_posted_paragraph(facts) or routes.get_paragraph_or_404(facts, place)
     form = MovementForm.of(facts, paragraph)
     if form.validate_on_submit():
         with form.catch_domain_errors(), db.transaction() as session:
@@ -122,5 +128,5 @@ def movement(day: date, place: int) -> ViewResponse:
             changes.add_change(session, actor=require_actor(), meeting=meeting, **change)
             attendance.seat_substitutes(session, meeting, {form.person.data})
         if not form.summary_errors:
-            return routes.back_to_paragraph("Närvaron är ändrad.", day, paragraph.place)
+            return routes.redirect_to_paragraph("Närvaron är ändrad.", day, paragraph.place)
     return render_in_paragraph("meetings/minutes/movement.html", form, meeting, facts, paragraph)
