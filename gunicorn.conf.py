@@ -52,7 +52,7 @@ def post_worker_init(worker: Any) -> None:
         worker.wsgi.start_watching(worker.sockets[0].sock)
     else:
         first_views.warm_up_forked_process(worker.wsgi)
-        public.begin(worker.wsgi, worker.sockets[0].sock)
+        public.start_watcher(worker.wsgi, worker.sockets[0].sock)
         worker.wsgi = Admission(worker.wsgi)
 
 

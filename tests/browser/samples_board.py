@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.decisions.extracts.domain import Way
+from app.decisions.extracts.domain import DeliveryMethod
 from app.decisions.extracts.models import Dispatch, DispatchRecipient
 from app.decisions.notice_board.models import Posting
 from app.meetings.agenda.models import Meeting
@@ -33,7 +33,7 @@ def _going(session: Session) -> Iterator[Values]:
         yield {"day": day}
 
 
-def _sent(*ways: Way) -> Callable[[Session], Iterator[Values]]:
+def _sent(*ways: DeliveryMethod) -> Callable[[Session], Iterator[Values]]:
     """Build a sampler for the first unposted dispatch sent by one of these channels."""
 
     def make(session: Session) -> Iterator[Values]:
@@ -55,8 +55,8 @@ BY_ENDPOINT: dict[str, Callable[[Session], Iterable[Values]]] = {
     "publication.closing_file": _closed,
     "dispatch.index": _going,
     "dispatch.send": _going,
-    "dispatch.extract_file": _sent(Way.MAIL, Way.LETTER),
-    "dispatch.again": _sent(Way.MAIL),
-    "dispatch.posted": _sent(Way.LETTER),
+    "dispatch.extract_file": _sent(DeliveryMethod.MAIL, DeliveryMethod.LETTER),
+    "dispatch.again": _sent(DeliveryMethod.MAIL),
+    "dispatch.posted": _sent(DeliveryMethod.LETTER),
 }
 WITH_A_QUESTION = {"dispatch.send": ("?p=61&p=62",)}

@@ -53,7 +53,7 @@ def decided(session, world, made, kind=DecisionKind.GRANT, **values):
     """Take an application through a meeting in nine days, and return the meeting."""
     meeting = create_meeting(session, world, held_on=time.today() + timedelta(days=9))
     board.propose(session, world, made)
-    lifecycle.call_up(session, cycle.office(world), made.case_id, meeting.id)
+    lifecycle.call_up_matter(session, cycle.office(world), made.case_id, meeting.id)
     board.opened(session, world, meeting)
     board.state(session, world, made, kind, **values)
     board.attested(session, world, meeting)

@@ -11,13 +11,13 @@ from app.kernel.text.swedish import capfirst, pluralize
 Context = dict[str, Value]
 
 
-def list_context(
+def build_list_context(
     rows: Iterable[CommissionRow], association: Letterhead, *, body: str, today: date
 ) -> Context:
     """Build the context for UPPDRAGSLISTA, leaving out commissions not yet attested."""
-    standing = [row for row in rows if row.stands]
-    done = [row for row in standing if row.reported_on is not None]
-    left = [row for row in standing if row.reported_on is None]
+    attested_rows = [row for row in rows if row.stands]
+    reported_rows = [row for row in attested_rows if row.reported_on is not None]
+    open_rows = [row for row in attested_rows if row.reported_on is None]
     return {
         "forbund": build_letterhead(association),
         "dokumenttyp": "Uppdragslista",
@@ -25,33 +25,39 @@ def list_context(
         "datum": today.isoformat(),
         "dnr": "",
         "rubrik": f"Uppdrag per den {today.isoformat()}",
-        "inledning": _summary(left, today),
-        "oppna": [_left(row, today) for row in left],
-        "redovisade": [_reported(row) for row in done],
+        "inledning": _describe_open_count(open_rows, today),
+        "oppna": [_build_open_entry(row, today) for row in open_rows],
+        "redovisade": [_build_reported_entry(row) for row in reported_rows],
     }
 
 
-def _summary(left: list[CommissionRow], today: date) -> str:
-    late = sum(row.state(today) is CommissionState.LATE for row in left)
-    if not left:
+def _describe_open_count(open_rows: list[CommissionRow], today: date) -> str:
+    late_count = sum(row.state(today) is CommissionState.LATE for row in open_rows)
+    if not open_rows:
         return "Alla uppdrag är redovisade."
-    words = pluralize(len(left), "ett uppdrag är öppet", "uppdrag är öppna")
-    of_them = f", varav {pluralize(late, 'ett försenat', 'försenade')}" if late else ""
-    return capfirst(f"{words}{of_them}.")
+    count_text = pluralize(len(open_rows), "ett uppdrag är öppet", "uppdrag är öppna")
+    late_text = (
+        f", varav {pluralize(late_count, 'ett försenat', 'försenade')}" if late_count else ""
+    )
+    return capfirst(f"{count_text}{late_text}.")
 
 
-def _left(row: CommissionRow, today: date) -> Context:
+def _build_open_entry(row: CommissionRow, today: date) -> Context:
     return {
-        **_what(row),
+        **_build_common_fields(row),
         "senast": row.due_on.isoformat() if row.due_on else "",
         "lage": STATE_WORDS[row.state(today)],
     }
 
 
-def _reported(row: CommissionRow) -> Context:
+def _build_reported_entry(row: CommissionRow) -> Context:
     day = row.reported_on
-    return {**_what(row), "redovisat": day.isoformat() if day else "", "redovisning": row.report}
+    return {
+        **_build_common_fields(row),
+        "redovisat": day.isoformat() if day else "",
+        "redovisning": row.report,
+    }
 
 
-def _what(row: CommissionRow) -> Context:
+def _build_common_fields(row: CommissionRow) -> Context:
     return {"uppdrag": capfirst(row.what), "till": row.whom, "beslut": row.listed_at}

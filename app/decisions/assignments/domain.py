@@ -27,7 +27,7 @@ SENTENCES = {
     "commission.no_case": "Paragrafen hör inte till något ärende. Redovisa utan att registrera.",
 }
 # So long before the last day a commission is put in the queue for the meeting that comes then.
-AHEAD = timedelta(days=21)
+QUEUE_LEAD_TIME = timedelta(days=21)
 
 
 class CommissionState(StrEnum):
@@ -83,12 +83,12 @@ class CommissionRow:
             return CommissionState.REPORTED
         if not self.stands:
             return CommissionState.WAITING
-        late = self.due_on is not None and self.due_on < today
-        return CommissionState.LATE if late else CommissionState.OPEN
+        is_late = self.due_on is not None and self.due_on < today
+        return CommissionState.LATE if is_late else CommissionState.OPEN
 
     @property
     def clause(self) -> str:
-        return commission_clause(self.to_words, self.what, self.due_on)
+        return format_commission_clause(self.to_words, self.what, self.due_on)
 
     @property
     def whom(self) -> str:
@@ -109,23 +109,23 @@ class CommissionRow:
         return ", ".join(filter(None, (self.paragraph, self.meeting_on.isoformat())))
 
 
-def task_words(what: str) -> str:
+def normalize_task(text: str) -> str:
     """Normalise a task for use inside a sentence: no leading "att", no full stop."""
-    return re.sub(r"^att(?:\s+|$)", "", " ".join(what.split()), flags=re.IGNORECASE).rstrip(".")
+    return re.sub(r"^att(?:\s+|$)", "", " ".join(text.split()), flags=re.IGNORECASE).rstrip(".")
 
 
-def commission_clause(to_words: str, what: str, due_on: date | None) -> str:
+def format_commission_clause(to_words: str, task: str, due_on: date | None) -> str:
     """Return "uppdra till förbundschefen att … och återrapportera senast den 31 maj 2017"."""
-    clause = f"uppdra till {to_words} att {what}"
+    clause = f"uppdra till {to_words} att {task}"
     return f"{clause} och återrapportera senast den {format_day(due_on)}" if due_on else clause
 
 
-def stands(_actor: Actor | None, obj: object | None) -> bool:
+def is_attested(_actor: Actor | None, obj: object | None) -> bool:
     """Permission predicate: the commission's § is attested, and so public (rule O5)."""
     return not isinstance(obj, CommissionRow) or obj.stands
 
 
-def has_it(actor: Actor | None, obj: object | None) -> bool:
+def is_assignee(actor: Actor | None, obj: object | None) -> bool:
     """Permission predicate: the actor is the person who has the commission."""
     if actor is None or not isinstance(obj, CommissionRow):
         return actor is not None
@@ -137,9 +137,11 @@ SEE_COMMISSIONS = permission("commissions.see", is_office, is_board, is_auditor)
 READ_COMMISSION = permission(
     "commissions.read",
     is_office,
-    (is_board, stands),
-    (is_auditor, stands),
-    (is_signed_in, has_it, stands),
+    (is_board, is_attested),
+    (is_auditor, is_attested),
+    (is_signed_in, is_assignee, is_attested),
 )
 # Report a commission, as its assignee or on the assignee's behalf.
-REPORT_COMMISSION = permission("commissions.report", is_office, (is_signed_in, has_it, stands))
+REPORT_COMMISSION = permission(
+    "commissions.report", is_office, (is_signed_in, is_assignee, is_attested)
+)

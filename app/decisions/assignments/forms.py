@@ -44,8 +44,8 @@ class CommissionForm(Form):
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The submitted values as arguments for the service."""
-        typed = super().service_kwargs
-        return {"person_id": typed.pop("person") or None, **typed}
+        values = super().service_kwargs
+        return {"person_id": values.pop("person") or None, **values}
 
 
 class ReportForm(Form):

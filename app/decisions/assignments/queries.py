@@ -12,7 +12,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.domain import Charter
 from app.association.organisation.models import Body
 from app.association.register.models import Case
-from app.decisions.assignments.domain import AHEAD, CommissionRow
+from app.decisions.assignments.domain import QUEUE_LEAD_TIME, CommissionRow
 from app.decisions.assignments.models import Commission
 from app.kernel.database import audit_log, db
 from app.meetings.agenda.models import Meeting, WaitingMatter
@@ -21,18 +21,20 @@ from app.meetings.minutes.models import Paragraph
 from app.meetings.minutes.queries import is_attested_immediately
 
 _SOURCE = "commission:"
-_STANDS: ColumnElement[bool] = Meeting.state.in_(sorted(ATTESTED)) | is_attested_immediately()
+_IS_ATTESTED: ColumnElement[bool] = Meeting.state.in_(sorted(ATTESTED)) | is_attested_immediately()
 
 
-def commissions(session: Session, *which: ColumnElement[bool]) -> list[CommissionRow]:
+def list_commissions(session: Session, *conditions: ColumnElement[bool]) -> list[CommissionRow]:
     """List the commissions that match the conditions: unreported first, by due date."""
-    return _fetch(session, _select_commissions().where(*which))
+    return _fetch_commissions(session, _select_commissions().where(*conditions))
 
 
-def _fetch(session: Session, statement: db.Statement | db.BoundStatement) -> list[CommissionRow]:
+def _fetch_commissions(
+    session: Session, statement: db.Statement | db.BoundStatement
+) -> list[CommissionRow]:
     rows = db.fetch_rows(session, statement).mappings()
     charter = organisation.get_charter(session)
-    return [_row(charter, **row) for row in rows]
+    return [_build_row(charter, **row) for row in rows]
 
 
 def _select_commissions() -> Select[*tuple[Any, ...]]:
@@ -49,7 +51,7 @@ def _select_commissions() -> Select[*tuple[Any, ...]]:
             Commission.reported_on,
             Commission.report,
             Commission.reported_by,
-            _STANDS.label("stands"),
+            _IS_ATTESTED.label("stands"),
             Paragraph.number,
             Paragraph.heading,
             Meeting.body_id,
@@ -73,7 +75,7 @@ def _select_commissions() -> Select[*tuple[Any, ...]]:
     )
 
 
-def _row(
+def _build_row(
     charter: Charter, *, number: int | None, day: date, body_id: int, **columns: Any
 ) -> CommissionRow:
     pattern = charter.get_paragraph_pattern(body_id, day.year)
@@ -81,53 +83,53 @@ def _row(
     return CommissionRow(body_id=body_id, meeting_on=day, paragraph=paragraph, **columns)
 
 
-def commission(session: Session, commission_id: int) -> CommissionRow:
+def get_commission(session: Session, commission_id: int) -> CommissionRow:
     """Return one commission; raises NotFound."""
-    return db.or_404(next(iter(commissions(session, Commission.id == commission_id)), None))
+    return db.or_404(next(iter(list_commissions(session, Commission.id == commission_id)), None))
 
 
-def given_at(session: Session, paragraph_id: int) -> list[CommissionRow]:
+def list_for_paragraph(session: Session, paragraph_id: int) -> list[CommissionRow]:
     """List the commissions given in a §."""
-    return commissions(session, Commission.paragraph_id == paragraph_id)
+    return list_commissions(session, Commission.paragraph_id == paragraph_id)
 
 
-def unreported(session: Session) -> list[CommissionRow]:
+def list_unreported(session: Session) -> list[CommissionRow]:
     """List the attested commissions that are not reported, by due date."""
-    return _fetch(session, _select_unreported())
+    return _fetch_commissions(session, _select_unreported())
 
 
 @db.prepared
 def _select_unreported() -> db.Statement:
-    return _select_commissions().where(Commission.reported_on.is_(None), _STANDS)
+    return _select_commissions().where(Commission.reported_on.is_(None), _IS_ATTESTED)
 
 
-def to_bring_up(session: Session, today: date) -> list[CommissionRow]:
+def list_due_unqueued(session: Session, today: date) -> list[CommissionRow]:
     """Return the commissions due before long that have not been put in a queue for a meeting."""
     source = literal(_SOURCE) + cast(Commission.id, String)
-    return commissions(
+    return list_commissions(
         session,
         Commission.reported_on.is_(None),
-        _STANDS,
-        Commission.due_on <= today + AHEAD,
+        _IS_ATTESTED,
+        Commission.due_on <= today + QUEUE_LEAD_TIME,
         ~exists().where(WaitingMatter.source == source),
     )
 
 
-def entity(session: Session, commission_id: int) -> Commission:
+def lock_commission(session: Session, commission_id: int) -> Commission:
     """Return a commission's row, locked for this transaction; raises NotFound."""
-    wanted = select(Commission).where(Commission.id == commission_id).with_for_update()
-    return db.or_404(session.scalar(wanted))
+    statement = select(Commission).where(Commission.id == commission_id).with_for_update()
+    return db.or_404(session.scalar(statement))
 
 
-def events(session: Session, commission_id: int) -> Sequence[audit_log.AuditEntry]:
+def list_history(session: Session, commission_id: int) -> Sequence[audit_log.AuditEntry]:
     """List a commission's audit log entries, newest first."""
     return audit_log.list_entries_for_row(session, Commission.__tablename__, commission_id)
 
 
-def source_of(commission_id: int) -> str:
+def build_queue_source(commission_id: int) -> str:
     """Build the key that identifies a commission in the queue for a meeting."""
     return f"{_SOURCE}{commission_id}"
 
 
-def given_at_meeting(session: Session, meeting_id: int) -> list[CommissionRow]:
-    return commissions(session, Paragraph.meeting_id == meeting_id)
+def list_for_meeting(session: Session, meeting_id: int) -> list[CommissionRow]:
+    return list_commissions(session, Paragraph.meeting_id == meeting_id)

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts import queries as accounts
 from app.association.organisation import queries as organisation
 from app.decisions.assignments import domain, queries, services
-from app.decisions.assignments.documents import list_context
+from app.decisions.assignments.documents import build_list_context
 from app.decisions.assignments.domain import CommissionRow, CommissionState
 from app.decisions.assignments.forms import CommissionForm, ReportForm
 from app.documents.files import services as files
@@ -30,9 +30,9 @@ from app.meetings.minutes.policies import FREEZE_MINUTES, READ_MINUTES, WRITE_MI
 
 pages = Blueprint("commissions", __name__)
 
-_LEFT = "kvar"
+_UNREPORTED_FILTER = "kvar"
 _FILTERS = {
-    _LEFT: "Inte redovisade",
+    _UNREPORTED_FILTER: "Inte redovisade",
     CommissionState.LATE: "Försenade",
     CommissionState.REPORTED: "Redovisade",
     "alla": "Alla",
@@ -44,35 +44,39 @@ _FILTERS = {
 def index() -> ViewResponse:
     """List commissions, filtered by state (unreported, late, reported) and by person."""
     today = clock.today()
-    every = _readable()
-    chosen = request.args.get("visa", _LEFT)
+    all_rows = _list_readable()
+    chosen_filter = request.args.get("visa", _UNREPORTED_FILTER)
     person = request.args.get("person", "")
-    rows = [row for row in every if _shown(row.state(today), chosen) and person in {"", row.whom}]
+    rows = [
+        row
+        for row in all_rows
+        if _matches_filter(row.state(today), chosen_filter) and person in {"", row.whom}
+    ]
     return render_template(
         "decisions/assignments/index.html",
         rows=rows,
-        any=bool(every),
+        any=bool(all_rows),
         filters=_FILTERS,
-        chosen=chosen if chosen in _FILTERS else _LEFT,
-        people=sorted({row.whom for row in every}),
+        chosen=chosen_filter if chosen_filter in _FILTERS else _UNREPORTED_FILTER,
+        people=sorted({row.whom for row in all_rows}),
         person=person,
         states={row.id: row.state(today) for row in rows},
         words=domain.STATE_WORDS,
         marks=domain.STATE_MARKS,
-        late=sum(row.state(today) is CommissionState.LATE for row in every),
+        late=sum(row.state(today) is CommissionState.LATE for row in all_rows),
     )
 
 
-def _readable() -> list[CommissionRow]:
-    every = queries.commissions(db.session())
-    return [row for row in every if require_actor().may(domain.READ_COMMISSION, row)]
+def _list_readable() -> list[CommissionRow]:
+    rows = queries.list_commissions(db.session())
+    return [row for row in rows if require_actor().may(domain.READ_COMMISSION, row)]
 
 
-def _shown(state: CommissionState, chosen: str) -> bool:
-    if chosen == "alla":
+def _matches_filter(state: CommissionState, chosen_filter: str) -> bool:
+    if chosen_filter == "alla":
         return True
-    if chosen in {CommissionState.LATE, CommissionState.REPORTED}:
-        return state == chosen
+    if chosen_filter in {CommissionState.LATE, CommissionState.REPORTED}:
+        return state == chosen_filter
     return state is not CommissionState.REPORTED
 
 
@@ -81,29 +85,32 @@ def _shown(state: CommissionState, chosen: str) -> bool:
 def word() -> ViewResponse:
     """Download the list of commissions as a Word document."""
     session, today = db.session(), clock.today()
-    head = organisation.get_association(session)
+    association = organisation.get_association(session)
     body = organisation.get_board(session).name
     rendered = files.render_document(
-        session, UPPDRAGSLISTA, list_context(_readable(), head, body=body, today=today)
+        session,
+        UPPDRAGSLISTA,
+        build_list_context(_list_readable(), association, body=body, today=today),
     )
     filename = f"uppdragslista-{today.isoformat()}.docx"
     return download(rendered.content, filename=filename, media_type=DOCX)
 
 
-def _opened(commission_id: int, needed: Permission) -> CommissionRow:
+def _get_commission_or_404(commission_id: int, needed: Permission) -> CommissionRow:
     """Return a commission; raise NotFound if the actor lacks the permission for it."""
-    found = queries.commission(db.session(), commission_id)
-    if not require_actor().may(needed, found):
+    row = queries.get_commission(db.session(), commission_id)
+    if not require_actor().may(needed, row):
         raise NotFound
-    return found
+    return row
 
 
 @pages.get("/uppdrag/<int:commission_id>")
 @requires(domain.READ_COMMISSION)
 def commission(commission_id: int) -> ViewResponse:
     """Show one commission, with the form to report it."""
-    return _page(
-        _opened(commission_id, domain.READ_COMMISSION), ReportForm(reported_on=clock.today())
+    return _render_commission(
+        _get_commission_or_404(commission_id, domain.READ_COMMISSION),
+        ReportForm(reported_on=clock.today()),
     )
 
 
@@ -111,15 +118,15 @@ def commission(commission_id: int) -> ViewResponse:
 @requires(domain.REPORT_COMMISSION)
 def report(commission_id: int) -> ViewResponse:
     """Save the report of a commission."""
-    row = _opened(commission_id, domain.REPORT_COMMISSION)
+    row = _get_commission_or_404(commission_id, domain.REPORT_COMMISSION)
     form = ReportForm(reported_on=clock.today())
-    if form.run_on_submit(services.report, commission_id=row.id):
-        words = "Uppdraget är redovisat. Det tas upp vid nästa sammanträde."
-        return flash_and_redirect(words, "commissions.commission", commission_id=row.id)
-    return _page(row, form)
+    if form.run_on_submit(services.report_commission, commission_id=row.id):
+        message = "Uppdraget är redovisat. Det tas upp vid nästa sammanträde."
+        return flash_and_redirect(message, "commissions.commission", commission_id=row.id)
+    return _render_commission(row, form)
 
 
-def _page(row: CommissionRow, form: ReportForm) -> ViewResponse:
+def _render_commission(row: CommissionRow, form: ReportForm) -> ViewResponse:
     session, actor = db.session(), require_actor()
     state = row.state(clock.today())
     meeting = agenda_queries.get_meeting_on(session, row.meeting_on)
@@ -135,7 +142,7 @@ def _page(row: CommissionRow, form: ReportForm) -> ViewResponse:
         minutes_href=url_for("minutes.read", day=row.meeting_on)
         if actor.may(READ_MINUTES, meeting)
         else "",
-        entries=queries.events(session, row.id),
+        entries=queries.list_history(session, row.id),
     )
 
 
@@ -143,10 +150,10 @@ def _page(row: CommissionRow, form: ReportForm) -> ViewResponse:
 @requires(WRITE_MINUTES)
 def take_back(commission_id: int) -> ViewResponse:
     """Remove a commission while its § is being written."""
-    row = _opened(commission_id, domain.READ_COMMISSION)
+    row = _get_commission_or_404(commission_id, domain.READ_COMMISSION)
     authorize(WRITE_MINUTES, agenda_queries.get_meeting_on(db.session(), row.meeting_on))
     with db.transaction() as session:
-        services.take_back(session, actor=require_actor(), commission_id=row.id)
+        services.remove_commission(session, actor=require_actor(), commission_id=row.id)
     return flash_and_redirect(
         "Uppdraget är borttaget. Läs igenom beslutet.", "minutes.edit", day=row.meeting_on
     )
@@ -166,22 +173,26 @@ def give(day: date, place: int) -> ViewResponse:
         return redirect_to("minutes.read", day=day)
     if not 1 <= place <= len(facts.paragraphs):
         raise NotFound
-    one = facts.paragraph(request.form.get("paragraph", 0, type=int)) or facts.at(place)
+    paragraph = facts.paragraph(request.form.get("paragraph", 0, type=int)) or facts.at(place)
     form = CommissionForm.of(accounts.list_people(session))
-    if form.run_on_submit(services.give, meeting=meeting, paragraph_id=one.id):
-        words = "Uppdraget är inskrivet i beslutet."
+    if form.run_on_submit(services.give_commission, meeting=meeting, paragraph_id=paragraph.id):
+        message = "Uppdraget är inskrivet i beslutet."
         return flash_and_redirect(
-            words, "minutes.edit", day=day, oppen=one.place, _anchor=f"rad-{one.place}"
+            message,
+            "minutes.edit",
+            day=day,
+            oppen=paragraph.place,
+            _anchor=f"rad-{paragraph.place}",
         )
-    return form.render("decisions/assignments/give.html", meeting=meeting, paragraph=one)
+    return form.render("decisions/assignments/give.html", meeting=meeting, paragraph=paragraph)
 
 
-def given_panel(
+def build_paragraph_panel(
     session: Session, facts: MinutesFacts, paragraph: ParagraphFacts, actor: Actor
 ) -> ParagraphPanel:
     """Build the panel that lists a §'s commissions in the minutes editor."""
-    rows = queries.given_at(session, paragraph.id)
-    give_here = url_for("commissions.give", day=facts.held_on, place=paragraph.place)
+    rows = queries.list_for_paragraph(session, paragraph.id)
+    give_url = url_for("commissions.give", day=facts.held_on, place=paragraph.place)
     return ParagraphPanel(
         heading="Uppdrag",
         rows=tuple(
@@ -194,14 +205,14 @@ def given_panel(
             )
             for row in rows
         ),
-        links=(PanelLink("Ge ett uppdrag", give_here),),
+        links=(PanelLink("Ge ett uppdrag", give_url),),
     )
 
 
-def commission_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+def list_commission_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """List the actor's unreported commissions; for the office also late or unassigned ones."""
-    rows = queries.unreported(session)
-    office = actor.may(FREEZE_MINUTES)
+    rows = queries.list_unreported(session)
+    is_office_user = actor.may(FREEZE_MINUTES)
     return [
         Task(
             f"Redovisa uppdraget: {row.what}",
@@ -212,5 +223,5 @@ def commission_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
         )
         for row in rows
         if row.person_id == actor.person_id
-        or (office and (row.person_id is None or row.state(today) is CommissionState.LATE))
+        or (is_office_user and (row.person_id is None or row.state(today) is CommissionState.LATE))
     ]

@@ -32,10 +32,10 @@ from app.meetings.minutes.domain.terms import ClauseSource, Problem
 if TYPE_CHECKING:
     from app.meetings.agenda.models import Meeting
 
-_note = audit_log.Recorder("commission")
+_record_audit = audit_log.Recorder("commission")
 
 
-def give(
+def give_commission(
     session: Session,
     *,
     actor: Actor,
@@ -55,10 +55,10 @@ def give(
         DomainError: ``commission.no_what`` on ``what``, ``commission.no_one`` on ``to_words``,
             ``commission.due_passed`` on ``due_on``; ``minutes.not_open``.
     """
-    task, whom = domain.task_words(what), _whom(session, to_words, person_id)
+    task, assignee = domain.normalize_task(what), _resolve_assignee(session, to_words, person_id)
     if not task:
         raise DomainError("commission.no_what", field="what")
-    if not whom:
+    if not assignee:
         raise DomainError("commission.no_one", field="to_words")
     if due_on is not None and due_on <= meeting.held_on:
         day = format_day(meeting.held_on)
@@ -68,58 +68,60 @@ def give(
         actor=actor,
         meeting=meeting,
         paragraph_id=paragraph_id,
-        clause=domain.commission_clause(whom, task, due_on),
+        clause=domain.format_commission_clause(assignee, task, due_on),
         source=ClauseSource.ASSIGNMENT,
     )
-    made = Commission(
+    commission = Commission(
         paragraph_id=paragraph_id,
         clause_key=key,
         what=task,
-        to_words=whom,
+        to_words=assignee,
         person_id=person_id,
         due_on=due_on,
         given_at=clock.now(),
         given_by=actor.name,
     )
-    session.add(made)
-    _note(session, actor, made, "given", f"skrev in uppdraget till {whom} att {task}")
-    return made
+    session.add(commission)
+    _record_audit(
+        session, actor, commission, "given", f"skrev in uppdraget till {assignee} att {task}"
+    )
+    return commission
 
 
-def _whom(session: Session, to_words: str, person_id: int | None) -> str:
-    words = " ".join(to_words.split())
-    if words or person_id is None:
-        return words
+def _resolve_assignee(session: Session, to_words: str, person_id: int | None) -> str:
+    wording = " ".join(to_words.split())
+    if wording or person_id is None:
+        return wording
     return accounts.get_person_entity(session, person_id).name
 
 
-def take_back(session: Session, *, actor: Actor, commission_id: int) -> None:
+def remove_commission(session: Session, *, actor: Actor, commission_id: int) -> None:
     """Remove a commission whose § is still being written, with its att-sats.
 
     Raises:
         DomainError: ``commission.stands`` when the § is attested; ``minutes.not_open``.
     """
-    row = queries.commission(session, commission_id)
+    row = queries.get_commission(session, commission_id)
     if row.stands:
         raise DomainError("commission.stands")
-    made = queries.entity(session, commission_id)
+    commission = queries.lock_commission(session, commission_id)
     paragraph = minutes_queries.get_paragraph(session, row.paragraph_id)
     draft = minutes_queries.load_minutes(session, paragraph.meeting_id).by_id(paragraph.id).draft
-    exact = (clause.key for clause in draft.clauses if clause.text == row.clause)
+    matching_keys = (clause.key for clause in draft.clauses if clause.text == row.clause)
     minutes.remove_clause(
         session,
         actor=actor,
         meeting=agenda_queries.get_meeting(session, paragraph.meeting_id),
         paragraph_id=paragraph.id,
-        key=row.clause_key or next(exact, None),
+        key=row.clause_key or next(matching_keys, None),
     )
     sentence = f"tog bort uppdraget till {row.to_words} att {row.what}"
-    _note(session, actor, paragraph, "taken_back", sentence)
-    session.delete(made)
+    _record_audit(session, actor, paragraph, "taken_back", sentence)
+    session.delete(commission)
     session.flush()
 
 
-def list_unlinked(session: Session, facts: MinutesFacts) -> list[Problem]:
+def check_commission_clauses(session: Session, facts: MinutesFacts) -> list[Problem]:
     """Refuse the lock while a commission from an earlier release lacks its exact att-sats."""
     return [
         paragraph.problem(
@@ -127,23 +129,23 @@ def list_unlinked(session: Session, facts: MinutesFacts) -> list[Problem]:
             f"uppdraget att {row.what} står inte så i beslutet. Ta bort uppdraget under Uppdrag, "
             "och ge det på nytt om det ska gälla.",
         )
-        for row in queries.given_at_meeting(session, facts.meeting_id)
+        for row in queries.list_for_meeting(session, facts.meeting_id)
         if row.clause not in (paragraph := facts.by_id(row.paragraph_id)).clauses
     ]
 
 
-def keep_paragraph(session: Session, paragraph_id: int) -> None:
+def require_no_commission(session: Session, paragraph_id: int) -> None:
     """Refuse to remove a § that gives a commission.
 
     Raises:
         DomainError: ``commission.given_here``.
     """
     session.flush()
-    if queries.given_at(session, paragraph_id):
+    if queries.list_for_paragraph(session, paragraph_id):
         raise DomainError("commission.given_here")
 
 
-def report(
+def report_commission(
     session: Session,
     *,
     actor: Actor,
@@ -160,20 +162,20 @@ def report(
         DomainError: ``commission.waits`` before the § is attested, ``commission.reported`` the
             second time; on ``text``, ``reported_on`` or ``register``.
     """
-    made = queries.entity(session, commission_id)
-    session.refresh(made)
-    row = queries.commission(session, commission_id)
+    commission = queries.lock_commission(session, commission_id)
+    session.refresh(commission)
+    row = queries.get_commission(session, commission_id)
     _check_report(row, text, reported_on, register=register)
-    made.reported_on, made.report = reported_on, text.strip()
-    made.reported_by = actor.name
+    commission.reported_on, commission.report = reported_on, text.strip()
+    commission.reported_by = actor.name
     if register and row.case_id is not None:
         content = f"Redovisning av uppdraget i {row.given_at}: {row.what}"
-        made.record_id = register_services.register_record(
+        commission.record_id = register_services.register_record(
             session, actor=actor, case_id=row.case_id, dated=reported_on, content=content
         ).id
-    _note(session, actor, made, "reported", f"redovisade uppdraget att {row.what}")
-    _bring_report(session, actor, row, made.report)
-    return made
+    _record_audit(session, actor, commission, "reported", f"redovisade uppdraget att {row.what}")
+    _queue_report(session, actor, row, commission.report)
+    return commission
 
 
 def _check_report(row: CommissionRow, text: str, reported_on: date, *, register: bool) -> None:
@@ -192,30 +194,41 @@ def _check_report(row: CommissionRow, text: str, reported_on: date, *, register:
         raise DomainError("commission.no_case", field="register")
 
 
-def _bring_report(session: Session, actor: Actor, row: CommissionRow, text: str) -> None:
+def _queue_report(session: Session, actor: Actor, row: CommissionRow, text: str) -> None:
     """Queue the report for a meeting, replacing the item that said it was due."""
-    source = queries.source_of(row.id)
-    earlier = agenda_queries.find_matter_by_source(session, source)
-    if earlier is not None:
+    source = queries.build_queue_source(row.id)
+    due_matter = agenda_queries.find_matter_by_source(session, source)
+    if due_matter is not None:
         source = f"{source}:report"
-        if earlier.waits:
+        if due_matter.waits:
             reason = "Uppdraget är redovisat."
-            agenda_services.drop_matter(session, actor=actor, waiting_id=earlier.id, reason=reason)
-    background = f"{_origin(row)}\n\n{text}"
-    _wait(session, actor, row, background=background, source=source)
+            agenda_services.drop_matter(
+                session, actor=actor, waiting_id=due_matter.id, reason=reason
+            )
+    background = f"{_describe_origin(row)}\n\n{text}"
+    _queue_for_meeting(session, actor, row, background=background, source=source)
 
 
-def bring_up_due(session: Session) -> None:
+def queue_due_commissions(session: Session) -> None:
     """Put commissions that are due before long in the queue for a meeting, each of them once.
 
     They come up at the first meeting after their last day.
     """
-    for row in queries.to_bring_up(session, clock.today()):
-        source = queries.source_of(row.id)
-        _wait(session, None, row, background=_origin(row), source=source, not_before=row.due_on)
+    for row in queries.list_due_unqueued(session, clock.today()):
+        source = queries.build_queue_source(row.id)
+        _queue_for_meeting(
+            session,
+            None,
+            row,
+            background=_describe_origin(row),
+            source=source,
+            not_before=row.due_on,
+        )
 
 
-def report_treated(session: Session, _actor: Actor | None, attested: AttestedMinutes) -> None:
+def mark_reported_at_meeting(
+    session: Session, _actor: Actor | None, attested: AttestedMinutes
+) -> None:
     """Mark commissions as reported when an attested § has taken note of them."""
     facts = minutes_queries.load_minutes(session, attested.meeting_id)
     for paragraph in facts.paragraphs:
@@ -223,17 +236,26 @@ def report_treated(session: Session, _actor: Actor | None, attested: AttestedMin
             continue
         if not compute_decision(facts, paragraph).takes_note:
             continue
-        for commission_id in _brought_up(session, paragraph.agenda_item_id):
-            made = queries.entity(session, commission_id)
-            if made.reported_on is None:
+        for commission_id in _iter_commission_ids(session, paragraph.agenda_item_id):
+            commission = queries.lock_commission(session, commission_id)
+            if commission.reported_on is None:
                 day = format_day(attested.meeting_on)
-                made.reported_on, made.reported_by = attested.meeting_on, capfirst(made.to_words)
-                made.report = f"Redovisat på sammanträdet den {day}, {paragraph.label}."
-                _note(session, None, made, "reported", f"redovisade uppdraget att {made.what}")
+                commission.reported_on, commission.reported_by = (
+                    attested.meeting_on,
+                    capfirst(commission.to_words),
+                )
+                commission.report = f"Redovisat på sammanträdet den {day}, {paragraph.label}."
+                _record_audit(
+                    session,
+                    None,
+                    commission,
+                    "reported",
+                    f"redovisade uppdraget att {commission.what}",
+                )
     session.flush()
 
 
-def _brought_up(session: Session, item_id: int) -> Iterator[int]:
+def _iter_commission_ids(session: Session, item_id: int) -> Iterator[int]:
     """Yield the commissions that an agenda item is about, also when it was tabled before."""
     for matter in agenda_queries.list_matters_of_item(session, item_id):
         kind, _, number = (matter.source or "").partition(":")
@@ -241,15 +263,15 @@ def _brought_up(session: Session, item_id: int) -> Iterator[int]:
             yield int(number)
         elif kind == "paragraph":
             earlier = minutes_queries.get_paragraph(session, int(number.partition(":")[0]))
-            yield from _brought_up(session, earlier.agenda_item_id or 0)
+            yield from _iter_commission_ids(session, earlier.agenda_item_id or 0)
 
 
-def _origin(row: CommissionRow) -> str:
+def _describe_origin(row: CommissionRow) -> str:
     due = f" Det ska redovisas senast den {format_day(row.due_on)}." if row.due_on else ""
     return f"{row.whom} har i uppdrag att {row.what} ({row.given_at}).{due}"
 
 
-def _wait(
+def _queue_for_meeting(
     session: Session,
     actor: Actor | None,
     row: CommissionRow,

@@ -18,13 +18,13 @@ from app.meetings.minutes.services import (
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    paragraph_panels.subscribe(routes.given_panel)
-    paragraph_leaving.subscribe(services.keep_paragraph)
-    lock_checks.subscribe(services.list_unlinked)
-    attested.subscribe(services.report_treated)
-    attested_immediately.subscribe(services.report_treated)
-    hooks.tasks.subscribe(routes.commission_tasks)
-    worker.periodic_tasks.subscribe(services.bring_up_due)
+    paragraph_panels.subscribe(routes.build_paragraph_panel)
+    paragraph_leaving.subscribe(services.require_no_commission)
+    lock_checks.subscribe(services.check_commission_clauses)
+    attested.subscribe(services.mark_reported_at_meeting)
+    attested_immediately.subscribe(services.mark_reported_at_meeting)
+    hooks.tasks.subscribe(routes.list_commission_tasks)
+    worker.periodic_tasks.subscribe(services.queue_due_commissions)
     menu.add_item(
         app,
         "Möten",

@@ -15,7 +15,7 @@ from app.meetings.agenda.domain import UNSENT, MeetingState
 from app.meetings.agenda.models import Meeting
 
 
-def announced_occasion(session: Session, meeting: Meeting) -> str:
+def get_announced_occasion(session: Session, meeting: Meeting) -> str:
     """Return when and where the summons in force says that a public meeting is held, or ""."""
     if meeting.state in UNSENT or meeting.state is MeetingState.CANCELLED:
         return ""
@@ -36,7 +36,7 @@ def list_boards(session: Session, day: date) -> list[NoticeBoard]:
     ]
 
 
-def announcements_by_board(session: Session, meeting_id: int) -> dict[int, MeetingAnnouncement]:
+def map_announcements_by_board(session: Session, meeting_id: int) -> dict[int, MeetingAnnouncement]:
     rows = session.scalars(select(MeetingAnnouncement).filter_by(meeting_id=meeting_id))
     return {row.notice_board_id: row for row in rows}
 

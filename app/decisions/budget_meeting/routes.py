@@ -41,10 +41,10 @@ class PostingForm(Form):
     posted_on = DateField("Datum för anslaget", "Ange det datum då anslaget sattes upp.")
 
 
-def _public_meeting(day: date) -> tuple[Meeting, str]:
+def _get_public_meeting_or_404(day: date) -> tuple[Meeting, str]:
     """Return a meeting that is announced as public, with its time and place; 404 for any other."""
     meeting = agenda_queries.get_meeting_on(db.session(), day)
-    occasion = queries.announced_occasion(db.session(), meeting)
+    occasion = queries.get_announced_occasion(db.session(), meeting)
     if not occasion:
         raise NotFound
     return meeting, occasion
@@ -54,7 +54,7 @@ def _public_meeting(day: date) -> tuple[Meeting, str]:
 @requires(PUBLIC)
 def proposal(day: date) -> ViewResponse:
     """Show when and where the budget is adopted, and the proposal."""
-    meeting, occasion = _public_meeting(day)
+    meeting, occasion = _get_public_meeting_or_404(day)
     return render_template(
         "decisions/budget_meeting/proposal.html",
         meeting=meeting,
@@ -67,7 +67,7 @@ def proposal(day: date) -> ViewResponse:
 @requires(PUBLIC)
 def proposal_file(day: date, number: int) -> ViewResponse:
     """Download one annex of the budget proposal, as sent with the summons."""
-    meeting, _ = _public_meeting(day)
+    meeting, _ = _get_public_meeting_or_404(day)
     annexes = {
         annex.number: annex for annex in queries.list_proposal_annexes(db.session(), meeting)
     }
@@ -79,36 +79,36 @@ def proposal_file(day: date, number: int) -> ViewResponse:
 @requires(ANNOUNCE_MEETING)
 def announcement(day: date) -> ViewResponse:
     """Show each notice board, and whether the meeting is announced on it."""
-    return _announcement_page(day, {})
+    return _render_announcement(day, {})
 
 
 @pages.post(f"{_ANNOUNCEMENT}/tavla/<int:board_id>")
 @requires(ANNOUNCE_MEETING)
 def register_posting(day: date, board_id: int) -> ViewResponse:
     """Register the day when the announcement went up on a board."""
-    meeting, _ = _public_meeting(day)
+    meeting, _ = _get_public_meeting_or_404(day)
     form = PostingForm(prefix=f"tavla-{board_id}-")
     if form.run_on_submit(services.register_posting, meeting=meeting, board_id=board_id):
         return flash_and_redirect("Anslaget är registrerat.", ".announcement", day=day)
-    return _announcement_page(day, {board_id: form}), 422
+    return _render_announcement(day, {board_id: form}), 422
 
 
 @pages.post(f"{_ANNOUNCEMENT}/tavla/<int:board_id>/skicka")
 @requires(ANNOUNCE_MEETING)
 def send_to_registrar(day: date, board_id: int) -> ViewResponse:
     """Send the announcement to a board's registrar; the page then tells how the e-mail fares."""
-    meeting, _ = _public_meeting(day)
+    meeting, _ = _get_public_meeting_or_404(day)
     form = Form()
     form.run_on_submit(services.send_to_registrar, meeting=meeting, board_id=board_id)
     form.flash_errors()
     return redirect_to(".announcement", day=day)
 
 
-def _announcement_page(day: date, refused: dict[int, PostingForm]) -> str:
+def _render_announcement(day: date, invalid_forms: dict[int, PostingForm]) -> str:
     session, today = db.session(), clock.today()
-    meeting, occasion = _public_meeting(day)
+    meeting, occasion = _get_public_meeting_or_404(day)
     boards = queries.list_boards(session, today)
-    empty = {
+    empty_forms = {
         board.id: PostingForm(formdata=None, prefix=f"tavla-{board.id}-", posted_on=today)
         for board in boards
     }
@@ -116,9 +116,9 @@ def _announcement_page(day: date, refused: dict[int, PostingForm]) -> str:
         "decisions/budget_meeting/announcement.html",
         meeting=meeting,
         boards=boards,
-        forms=empty | refused,
-        refused=refused.values(),
-        announcements=queries.announcements_by_board(session, meeting.id),
+        forms=empty_forms | invalid_forms,
+        refused=invalid_forms.values(),
+        announcements=queries.map_announcements_by_board(session, meeting.id),
         without_board=[
             row for row in organisation.list_member_boards(session, today) if row.lacks_board
         ],
@@ -126,24 +126,24 @@ def _announcement_page(day: date, refused: dict[int, PostingForm]) -> str:
             address: (message.created_at, outbox.get_status(message))
             for address, message in notifications.get_latest_requests(session, meeting.id).items()
         },
-        notice_text=services.notice_text(session, meeting, occasion),
+        notice_text=services.build_notice_text(session, meeting, occasion),
         has_proposal=bool(queries.list_proposal_annexes(session, meeting)),
         has_public_address=has_public_address(),
         has_mail_server=bool(settings().smtp_host),
     )
 
 
-def announcement_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
+def build_announcement_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
     """Build the office's panel on a public meeting and what its announcement lacks."""
     if meeting.state is not MeetingState.SUMMONED or not actor.may(ANNOUNCE_MEETING):
         return Panel()
     if not agenda_queries.list_budget_item_ids(session, meeting):
         return Panel()
-    if not queries.announced_occasion(session, meeting):
+    if not queries.get_announced_occasion(session, meeting):
         text = "Budgeten är på dagordningen. Tillkännage sammanträdet med en reviderad kallelse"
         return Panel(lacks=(PanelLack(text, url_for("meetings.summons", day=meeting.day)),))
     href = url_for("budget_meeting.announcement", day=meeting.day)
-    announcements = queries.announcements_by_board(session, meeting.id)
+    announcements = queries.map_announcements_by_board(session, meeting.id)
     posted = {board_id for board_id, row in announcements.items() if row.posted_on}
     lacks = [
         f"Sammanträdet är inte tillkännagivet på {board.name}"
@@ -159,7 +159,7 @@ def announcement_panel(session: Session, meeting: Meeting, actor: Actor) -> Pane
     )
 
 
-def announcement_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+def list_announcement_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     if not actor.may(ANNOUNCE_MEETING):
         return []
     return [

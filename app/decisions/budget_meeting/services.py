@@ -23,16 +23,16 @@ if TYPE_CHECKING:
 
 PROPOSAL_PATH = "/anslagstavla/budget/{day}"
 
-_record = audit_log.Recorder("budget_meeting")
+_record_audit = audit_log.Recorder("budget_meeting")
 
 
-def notice_text(session: Session, meeting: Meeting, occasion: str) -> str:
-    address = absolute_url(PROPOSAL_PATH.format(day=meeting.day.slug))
+def build_notice_text(session: Session, meeting: Meeting, occasion: str) -> str:
+    url = absolute_url(PROPOSAL_PATH.format(day=meeting.day.slug))
     return domain.format_notice(
         association=organisation.get_association(session).name,
         body_name=meeting.body.name,
         occasion=occasion,
-        address=address if has_public_address() else "",
+        address=url if has_public_address() else "",
     )
 
 
@@ -43,22 +43,22 @@ def on_summons_sent(session: Session, actor: Actor | None, meeting: Meeting) -> 
     """
     summons = agenda_queries.find_last_summons(session, meeting.id)
     is_outside = summons is not None and summons.outside is not None
-    occasion = queries.announced_occasion(session, meeting)
-    announcements = queries.announcements_by_board(session, meeting.id)
+    occasion = queries.get_announced_occasion(session, meeting)
+    announcements = queries.map_announcements_by_board(session, meeting.id)
     if not occasion:
         if announcements:
-            _withdraw(session, actor, meeting, announcements, is_outside=is_outside)
+            _withdraw_announcements(session, actor, meeting, announcements, is_outside=is_outside)
         return
     for board in queries.list_boards(session, clock.today()):
         earlier = announcements.get(board.id)
         if earlier is not None and earlier.occasion == occasion:
             continue
-        _save(session, meeting, board, occasion, posted_on=None)
+        _save_announcement(session, meeting, board, occasion, posted_on=None)
         if board.registrar_email and not is_outside:
             _request_posting(session, actor, meeting, board, occasion)
 
 
-def _withdraw(
+def _withdraw_announcements(
     session: Session,
     actor: Actor | None,
     meeting: Meeting,
@@ -80,18 +80,18 @@ def _withdraw(
             )
         session.delete(announcement)
     sentence = "återkallade tillkännagivandet om att sammanträdet är offentligt"
-    _record(session, actor, meeting, "withdrawn", sentence)
+    _record_audit(session, actor, meeting, "withdrawn", sentence)
 
 
 def send_to_registrar(
     session: Session, *, actor: Actor | None, meeting: Meeting, board_id: int
 ) -> None:
     """Send the announcement to a board's registrar, for the first time or again."""
-    board, occasion = _board_and_occasion(session, meeting, board_id)
+    board, occasion = _lock_board_and_occasion(session, meeting, board_id)
     if not board.registrar_email:
         raise DomainError("budget_meeting.no_registrar", board=board.name)
-    if board_id not in queries.announcements_by_board(session, meeting.id):
-        _save(session, meeting, board, occasion, posted_on=None)
+    if board_id not in queries.map_announcements_by_board(session, meeting.id):
+        _save_announcement(session, meeting, board, occasion, posted_on=None)
     _request_posting(session, actor, meeting, board, occasion)
 
 
@@ -99,25 +99,25 @@ def register_posting(
     session: Session, *, actor: Actor | None, meeting: Meeting, board_id: int, posted_on: date
 ) -> None:
     """Register the day when the announcement went up on a board."""
-    board, occasion = _board_and_occasion(session, meeting, board_id)
+    board, occasion = _lock_board_and_occasion(session, meeting, board_id)
     domain.check_posted_on(posted_on, held_on=meeting.held_on, today=clock.today())
-    _save(session, meeting, board, occasion, posted_on=posted_on)
+    _save_announcement(session, meeting, board, occasion, posted_on=posted_on)
     sentence = f"registrerade att sammanträdet tillkännagavs på {board.name} {posted_on}"
-    _record(session, actor, meeting, "posted", sentence)
+    _record_audit(session, actor, meeting, "posted", sentence)
 
 
-def _board_and_occasion(
+def _lock_board_and_occasion(
     session: Session, meeting: Meeting, board_id: int
 ) -> tuple[NoticeBoard, str]:
     agenda_queries.lock_meeting(session, meeting.id)
-    occasion = queries.announced_occasion(session, meeting)
+    occasion = queries.get_announced_occasion(session, meeting)
     if not occasion:
         raise DomainError("budget_meeting.not_announced")
     boards = {board.id: board for board in queries.list_boards(session, clock.today())}
     return db.or_404(boards.get(board_id)), occasion
 
 
-def _save(
+def _save_announcement(
     session: Session, meeting: Meeting, board: NoticeBoard, occasion: str, *, posted_on: date | None
 ) -> None:
     session.merge(
@@ -134,7 +134,7 @@ def _request_posting(
         session,
         meeting_id=meeting.id,
         recipient=board.registrar_email,
-        notice=notice_text(session, meeting, occasion),
+        notice=build_notice_text(session, meeting, occasion),
     )
     sentence = f"begärde tillkännagivande på {board.name} hos {board.registrar_email}"
-    _record(session, actor, meeting, "requested", sentence)
+    _record_audit(session, actor, meeting, "requested", sentence)

@@ -11,5 +11,5 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     summons_sent.subscribe(services.on_summons_sent)
-    workspace_panels.subscribe(routes.announcement_panel)
-    hooks.tasks.subscribe(routes.announcement_tasks)
+    workspace_panels.subscribe(routes.build_announcement_panel)
+    hooks.tasks.subscribe(routes.list_announcement_tasks)

@@ -75,12 +75,12 @@ def check_decision(facts: DecisionFacts, *, today: date) -> None:
         raise DomainError("delegation.in_future", field="decided_on")
 
 
-def series(kind: DecisionKind, year: int) -> str:
+def build_counter_name(kind: DecisionKind, year: int) -> str:
     """Return the name of the number series of a kind and year: each has its own (F17/K16)."""
     return f"delegation:{kind}:{year}"
 
 
-def label(kind: DecisionKind, number: int, year: int) -> str:
+def format_label(kind: DecisionKind, number: int, year: int) -> str:
     """Return "Delegationsbeslut 3/2017"."""
     return f"{KIND_WORDS[kind]} {number}/{year}"
 

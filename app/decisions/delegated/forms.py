@@ -55,7 +55,7 @@ class DecisionForm(ClauseForm):
         self.ground.flags.optional = False
         self.urgency.flags.optional = False
         self.decided_by_id.choices = {"0": "Välj en person"} | {
-            str(one.id): one.label for one in people
+            str(person.id): person.label for person in people
         }
         self.case_id.choices = cases
 

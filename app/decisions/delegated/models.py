@@ -9,7 +9,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.association.accounts.models import Person
 from app.association.organisation.models import Body
 from app.association.register.models import Case
-from app.decisions.delegated.domain import DecisionKind, label
+from app.decisions.delegated.domain import DecisionKind, format_label
 from app.documents.files.models import FileVersion
 from app.kernel.database.append_only import append_only
 from app.kernel.database.db import Base, enum_check
@@ -60,7 +60,7 @@ class DelegatedDecision(Base):
     @property
     def label(self) -> str:
         """Return "Delegationsbeslut 3/2017"."""
-        return label(self.kind, self.number, self.year)
+        return format_label(self.kind, self.number, self.year)
 
 
 append_only(DelegatedDecision, mutable=("notified_in", "notified_on"))

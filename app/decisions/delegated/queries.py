@@ -11,13 +11,13 @@ from app.kernel.database import db
 from app.meetings.agenda.models import WaitingMatter
 
 
-def decision(session: Session, decision_id: int) -> DelegatedDecision:
+def get_decision(session: Session, decision_id: int) -> DelegatedDecision:
     """Return one decision with its case and document; raises NotFound."""
     options = (joinedload(DelegatedDecision.case), joinedload(DelegatedDecision.file_version))
     return db.or_404(session.get(DelegatedDecision, decision_id, options=options))
 
 
-def decisions(
+def list_decisions(
     session: Session, *, year: int, kind: DecisionKind | None = None
 ) -> Sequence[DelegatedDecision]:
     """Return a year's decisions, of one kind or all, the latest first."""
@@ -36,33 +36,42 @@ def decisions(
     return session.scalars(statement).all()
 
 
-def same_decision(session: Session, made: DelegatedDecision) -> DelegatedDecision | None:
+def find_duplicate(session: Session, decision: DelegatedDecision) -> DelegatedDecision | None:
     """Return a registered decision by the same person on the same day in the same words."""
-    same = ("kind", "decided_on", "decided_by_id", "heading", "background_words")
-    found = select(DelegatedDecision).filter_by(**{name: getattr(made, name) for name in same})
-    return next((one for one in session.scalars(found) if one.clauses == made.clauses), None)
+    columns = ("kind", "decided_on", "decided_by_id", "heading", "background_words")
+    statement = select(DelegatedDecision).filter_by(
+        **{name: getattr(decision, name) for name in columns}
+    )
+    return next(
+        (
+            candidate
+            for candidate in session.scalars(statement)
+            if candidate.clauses == decision.clauses
+        ),
+        None,
+    )
 
 
-def unreported(session: Session) -> Sequence[DelegatedDecision]:
+def list_unreported(session: Session) -> Sequence[DelegatedDecision]:
     """List the decisions that no attested § has notified, oldest first (rules F17/K16)."""
-    return session.scalars(_unreported()).all()
+    return session.scalars(_select_unreported()).all()
 
 
-def to_take_up(session: Session) -> Sequence[DelegatedDecision]:
+def list_unscheduled(session: Session) -> Sequence[DelegatedDecision]:
     """List the unreported decisions that are on no agenda, oldest first."""
-    return db.execute(session, _select_to_take_up()).scalars().all()
+    return db.execute(session, _select_unscheduled()).scalars().all()
 
 
 @db.prepared
-def _select_to_take_up() -> db.Statement:
+def _select_unscheduled() -> db.Statement:
     placed = exists().where(
         WaitingMatter.source == literal(SOURCE) + cast(DelegatedDecision.id, String),
         WaitingMatter.agenda_item_id.is_not(None),
     )
-    return _unreported().where(~placed)
+    return _select_unreported().where(~placed)
 
 
-def _unreported() -> Select[DelegatedDecision]:
+def _select_unreported() -> Select[DelegatedDecision]:
     return (
         select(DelegatedDecision)
         .where(DelegatedDecision.notified_in.is_(None))
@@ -70,13 +79,13 @@ def _unreported() -> Select[DelegatedDecision]:
     )
 
 
-def years(session: Session) -> list[int]:
+def list_years(session: Session) -> list[int]:
     """Return the years that have decisions, the latest first."""
     year = DelegatedDecision.year
     return list(session.scalars(select(year).distinct().order_by(year.desc())))
 
 
-def of_case(session: Session, case_id: int) -> Sequence[DelegatedDecision]:
+def list_for_case(session: Session, case_id: int) -> Sequence[DelegatedDecision]:
     """Return the decisions in a case, the latest first."""
     return session.scalars(
         select(DelegatedDecision)

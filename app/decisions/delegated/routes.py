@@ -36,15 +36,15 @@ pages = Blueprint("delegation", __name__, url_prefix="/delegationsbeslut")
 def index() -> ViewResponse:
     """List a year's decisions, highlighting those not yet notified (rules F17/K16)."""
     session = db.session()
-    years = queries.years(session) or [clock.today().year]
-    wanted = request.args.get("ar", "")
-    year = int(wanted) if wanted.isdigit() and int(wanted) in years else years[0]
-    slag = request.args.get("slag", "")
-    kind = domain.DecisionKind(slag) if slag in set(domain.DecisionKind) else None
+    years = queries.list_years(session) or [clock.today().year]
+    year_param = request.args.get("ar", "")
+    year = int(year_param) if year_param.isdigit() and int(year_param) in years else years[0]
+    kind_param = request.args.get("slag", "")
+    kind = domain.DecisionKind(kind_param) if kind_param in set(domain.DecisionKind) else None
     return render_template(
         "decisions/delegated/index.html",
-        decisions=queries.decisions(session, year=year, kind=kind),
-        unreported=queries.unreported(session),
+        decisions=queries.list_decisions(session, year=year, kind=kind),
+        unreported=queries.list_unreported(session),
         year=year,
         years=years,
         kind=kind,
@@ -59,14 +59,14 @@ def new() -> ViewResponse:
     """Register a decision; it is numbered, written in Word and queued for notification."""
     session = db.session()
     form = DecisionForm()
-    form.offer(accounts.list_people(session), services.case_choices(session))
+    form.offer(accounts.list_people(session), services.build_case_choices(session))
     if form.edit_rows_or_validate() and (
-        made := form.run_for_result(
+        new_decision := form.run_for_result(
             services.register_decision, actor=require_actor(), **form.service_kwargs
         )
     ):
-        told = f"{made.label} är registrerat och väntar på att anmälas."
-        return flash_and_redirect(told, "delegation.decision", decision_id=made.id)
+        message = f"{new_decision.label} är registrerat och väntar på att anmälas."
+        return flash_and_redirect(message, "delegation.decision", decision_id=new_decision.id)
     return form.render("decisions/delegated/new.html", kind_help=domain.KIND_HELP)
 
 
@@ -75,12 +75,12 @@ def new() -> ViewResponse:
 def decision(decision_id: int) -> ViewResponse:
     """Show one decision as it was written, and where it was notified."""
     session = db.session()
-    found = queries.decision(session, decision_id)
+    stored_decision = queries.get_decision(session, decision_id)
     return render_template(
         "decisions/delegated/decision.html",
-        decision=found,
-        context=found.file_version.data,
-        entries=audit_log.list_entries(session, found),
+        decision=stored_decision,
+        context=stored_decision.file_version.data,
+        entries=audit_log.list_entries(session, stored_decision),
     )
 
 
@@ -88,57 +88,59 @@ def decision(decision_id: int) -> ViewResponse:
 @requires(domain.READ_DELEGATED)
 def decision_file(decision_id: int) -> ViewResponse:
     """Download the decision's Word document, exactly as it was registered."""
-    return download_stored(queries.decision(db.session(), decision_id).file_version)
+    return download_stored(queries.get_decision(db.session(), decision_id).file_version)
 
 
-def notification_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+def list_notification_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Return the decisions that wait to be put on an agenda, for the office (rules F17/K16)."""
-    found = queries.to_take_up(session) if actor.may(domain.REGISTER_DELEGATED) else ()
-    ahead = agenda_queries.list_meetings_with_open_agenda(session, today) if found else ()
+    decisions = queries.list_unscheduled(session) if actor.may(domain.REGISTER_DELEGATED) else ()
+    meetings = agenda_queries.list_meetings_with_open_agenda(session, today) if decisions else ()
     # The next meeting of each body: the first of them stays.
-    days = {one.body_id: one.held_on for one in reversed(ahead)}
-    return [_task(one, days.get(one.body_id)) for one in found]
+    days_by_body = {meeting.body_id: meeting.held_on for meeting in reversed(meetings)}
+    return [_build_task(pending, days_by_body.get(pending.body_id)) for pending in decisions]
 
 
-def deadlines(session: Session) -> dict[int, CaseDeadline]:
+def map_case_deadlines(session: Session) -> dict[int, CaseDeadline]:
     """Return the cases whose decisions no § has notified, for the register's list."""
-    return {one.case_id: CaseDeadline("Ska anmälas") for one in queries.unreported(session)}
+    return {
+        pending.case_id: CaseDeadline("Ska anmälas") for pending in queries.list_unreported(session)
+    }
 
 
-def _task(made: DelegatedDecision, day: date | None) -> Task:
-    own = url_for("delegation.decision", decision_id=made.id)
+def _build_task(pending: DelegatedDecision, day: date | None) -> Task:
+    decision_url = url_for("delegation.decision", decision_id=pending.id)
     return Task(
-        text=f"Anmäl {made.label}, {made.heading}",
-        href=url_for("meetings.agenda", day=day, _anchor="att-ta-upp") if day else own,
+        text=f"Anmäl {pending.label}, {pending.heading}",
+        href=url_for("meetings.agenda", day=day, _anchor="att-ta-upp") if day else decision_url,
         due=day,
         rule="anmäls vid nästa sammanträde",
     )
 
 
-def notification_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
+def build_notification_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
     """Build a warning about decisions that are on no agenda yet (F17/K16, PC)."""
     if meeting.state not in AGENDA_OPEN or not actor.may(domain.REGISTER_DELEGATED):
         return Panel()
     rows = agenda_queries.list_waiting_matters(session, body_id=meeting.body_id, day=meeting.day)
-    number = sum(1 for row in rows if row.reason is WaitingReason.NOTIFICATION)
-    if not number:
+    count = sum(1 for row in rows if row.reason is WaitingReason.NOTIFICATION)
+    if not count:
         return Panel()
-    what = pluralize(number, "Ett beslut", "beslut")
+    count_text = pluralize(count, "Ett beslut", "beslut")
     href = url_for("meetings.agenda", day=meeting.day, _anchor="att-ta-upp")
-    text = f"{what} utanför sammanträde väntar på att anmälas"
+    text = f"{count_text} utanför sammanträde väntar på att anmälas"
     return Panel(lacks=(PanelLack(text, href, "warning"),))
 
 
-def decisions_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Return the decisions outside meetings in a case, for the case's page."""
     if not actor.may(domain.READ_DELEGATED):
         return CasePanel()
     links = tuple(
         PanelLink(
-            text=one.label,
-            href=url_for("delegation.decision", decision_id=one.id),
-            note=f"{one.heading}, {ui.full_date(one.decided_on)}",
+            text=row.label,
+            href=url_for("delegation.decision", decision_id=row.id),
+            note=f"{row.heading}, {ui.full_date(row.decided_on)}",
         )
-        for one in queries.of_case(session, case.id)
+        for row in queries.list_for_case(session, case.id)
     )
     return CasePanel("Beslut utanför sammanträde", links)

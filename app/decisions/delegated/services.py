@@ -24,7 +24,7 @@ from app.association.organisation.domain.numbers import Numbered, NumberSeries
 from app.association.register import queries as register
 from app.association.register import services as register_services
 from app.decisions.delegated import domain, queries
-from app.decisions.delegated.domain import DecisionFacts, DecisionKind, label
+from app.decisions.delegated.domain import DecisionFacts, DecisionKind, format_label
 from app.decisions.delegated.models import DelegatedDecision
 from app.documents.files import services as files
 from app.documents.kinds import DELEGATIONSBESLUT, DocumentKind
@@ -47,7 +47,7 @@ if TYPE_CHECKING:
     from app.association.register.models import Case
     from app.documents.files.models import FileVersion
 
-_note = audit_log.Recorder("delegation")
+_record_audit = audit_log.Recorder("delegation")
 _COMMITTEE = "committee:"  # the version of its minutes that waits to be notified
 
 
@@ -101,11 +101,11 @@ def register_decision(
             ``delegation.twice``.
         NotFound: when there is no such person or case.
     """
-    wanted, ground = cleaning.split_att_clauses(clauses), ground.strip()
-    facts = DecisionFacts(kind, decided_on, heading, wanted, ground, urgency)
+    att_clauses, ground = cleaning.split_att_clauses(clauses), ground.strip()
+    facts = DecisionFacts(kind, decided_on, heading, att_clauses, ground, urgency)
     domain.check_decision(facts, today=clock.today())
     body = organisation_queries.get_board(session)
-    made = DelegatedDecision(
+    decision = DelegatedDecision(
         kind=kind,
         year=decided_on.year,
         body_id=body.id,
@@ -113,40 +113,42 @@ def register_decision(
         decided_by_id=decided_by_id,
         heading=heading.strip(),
         background=background.strip(),
-        clauses=list(wanted),
+        clauses=list(att_clauses),
         ground=ground,
         urgency=urgency.strip(),
         registered_at=clock.now(),
         registered_by=actor.name if actor else audit_log.SYSTEM_NAME,
     )
-    decider = _decider(session, made)
-    made.decided_by = decider.text
-    if earlier := queries.same_decision(session, made):
-        raise DomainError("delegation.twice", label=earlier.label)
+    decider = _resolve_decider(session, decision)
+    decision.decided_by = decider.text
+    if duplicate := queries.find_duplicate(session, decision):
+        raise DomainError("delegation.twice", label=duplicate.label)
     case = (
         register.get_case(session, case_id)
         if case_id
         else register_services.open_case(session, actor=actor, heading=heading)
     )
-    made.case_id = case.id
-    made.number = counters.allocate(session, domain.series(kind, made.year))
-    context = head(session, body, case, made.heading, made.label, decided_on)
-    context |= _context(made, decider)
-    made.file_version_id = write(session, actor, DELEGATIONSBESLUT, context).id
-    session.add(made)
+    decision.case_id = case.id
+    decision.number = counters.allocate(session, domain.build_counter_name(kind, decision.year))
+    context = build_base_context(session, body, case, decision.heading, decision.label, decided_on)
+    context |= _build_decision_context(decision, decider)
+    decision.file_version_id = store_document(session, actor, DELEGATIONSBESLUT, context).id
+    session.add(decision)
     session.flush()
-    _note(session, actor, made, "registered", f"registrerade {made.label}, {made.heading}")
-    told = f"beslutat den {decided_on.isoformat()} av {made.decided_by}"
-    register_and_notify(session, actor, made, decided_on, told=told, source=domain.SOURCE)
-    return made
+    _record_audit(
+        session, actor, decision, "registered", f"registrerade {decision.label}, {decision.heading}"
+    )
+    summary = f"beslutat den {decided_on.isoformat()} av {decision.decided_by}"
+    register_and_queue(session, actor, decision, decided_on, summary=summary, source=domain.SOURCE)
+    return decision
 
 
-def case_choices(session: Session) -> dict[str, str]:
+def build_case_choices(session: Session) -> dict[str, str]:
     """Return the cases that a decision can belong to, a new one first."""
     return {"0": "Skapa ett nytt ärende"} | agenda_queries.map_case_choices(session)
 
 
-def _decider(session: Session, decision: DelegatedDecision) -> _Decider:
+def _resolve_decider(session: Session, decision: DelegatedDecision) -> _Decider:
     """Return who decided; an urgent decision is made by somebody with a seat on the board."""
     person, day = accounts.person(session, decision.decided_by_id), decision.decided_on
     seats = [
@@ -163,7 +165,7 @@ def _decider(session: Session, decision: DelegatedDecision) -> _Decider:
     return _Decider(person.name, seats[0].role_word, seats[0].role)
 
 
-def head(
+def build_base_context(
     session: Session, body: Body, case: Case | None, heading: str, name: str, day: date
 ) -> dict[str, Any]:
     """Build the template context common to all decisions outside meetings."""
@@ -179,23 +181,23 @@ def head(
     }
 
 
-def _context(made: DelegatedDecision, decider: _Decider) -> dict[str, Any]:
+def _build_decision_context(decision: DelegatedDecision, decider: _Decider) -> dict[str, Any]:
     """Return the rest of the document, in the vocabulary of DELEGATIONSBESLUT."""
-    urgent = made.kind is DecisionKind.URGENT
-    chair = urgent and decider.role is Role.CHAIR
-    who = f"{decider.text}," if decider.title else decider.name
+    is_urgent = decision.kind is DecisionKind.URGENT
+    is_chair = is_urgent and decider.role is Role.CHAIR
+    subject = f"{decider.text}," if decider.title else decider.name
     return {
-        "dokumenttyp": "Ordförandens brådskande beslut" if urgent else "Beslut på delegation",
-        "beslutsfattare": made.decided_by,
-        "stod": made.ground,
-        "bakgrund": parse_prose(made.background),
-        "bradska": parse_prose(made.urgency, marked=True),
-        "beslut_inledning": "Ordföranden beslutar" if chair else f"{who} beslutar",
-        "att": list(made.clauses),
+        "dokumenttyp": "Ordförandens brådskande beslut" if is_urgent else "Beslut på delegation",
+        "beslutsfattare": decision.decided_by,
+        "stod": decision.ground,
+        "bakgrund": parse_prose(decision.background),
+        "bradska": parse_prose(decision.urgency, marked=True),
+        "beslut_inledning": "Ordföranden beslutar" if is_chair else f"{subject} beslutar",
+        "att": list(decision.clauses),
     }
 
 
-def write(
+def store_document(
     session: Session, actor: Actor | None, kind: DocumentKind, context: Mapping[str, Any]
 ) -> FileVersion:
     """Render and store a decision's document, named like "Delegationsbeslut 3-2017.docx"."""
@@ -206,37 +208,45 @@ def write(
     )
 
 
-def register_and_notify(
+def register_and_queue(
     session: Session,
     actor: Actor | None,
-    made: Decided,
+    decision: Decided,
     day: date,
     *,
-    told: str,
+    summary: str,
     source: str,
     papers: Iterable[int] = (),
 ) -> None:
     """Register a decision in its case, and put it on the next agenda (rules F17/K16, PC)."""
-    content = f"{made.label}, {made.heading}"
+    content = f"{decision.label}, {decision.heading}"
     register_services.register_record(
         session,
         actor=actor,
-        case_id=made.case_id,
+        case_id=decision.case_id,
         dated=day,
         content=content,
-        file_version_ids=[made.file_version_id, *papers],
+        file_version_ids=[decision.file_version_id, *papers],
     )
-    _wait(session, actor, made.body_id, content, made.case_id, f"{source}{made.id}", told)
+    _queue_notification(
+        session,
+        actor,
+        decision.body_id,
+        content,
+        decision.case_id,
+        f"{source}{decision.id}",
+        summary,
+    )
 
 
-def _wait(
+def _queue_notification(
     session: Session,
     actor: Actor | None,
     body_id: int,
     heading: str,
     case_id: int | None,
     source: str,
-    told: str = "",
+    summary: str = "",
 ) -> None:
     agenda_services.enqueue_matter(
         session,
@@ -246,25 +256,27 @@ def _wait(
         kind=ItemKind.NOTIFICATION,
         heading=heading,
         case_id=case_id,
-        told=told,
+        told=summary,
         source=source,
     )
 
 
-def pass_on(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
+def queue_committee_minutes(
+    session: Session, actor: Actor | None, attested: AttestedMinutes
+) -> None:
     """Queue a committee's attested minutes for notification to the board (F17/K16)."""
     if agenda_queries.get_meeting(session, attested.meeting_id).body.kind is not BodyKind.COMMITTEE:
         return
     day = ui.long_date(attested.meeting_on)
     heading = f"{format_genitive(attested.body_name)} protokoll den {day}, {attested.paragraphs}"
     board, source = organisation_queries.get_board(session), f"{_COMMITTEE}{attested.version_id}"
-    _wait(session, actor, board.id, heading, attested.case_id, source)
+    _queue_notification(session, actor, board.id, heading, attested.case_id, source)
 
 
-def notified(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
+def on_minutes_attested(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
     """Mark the decisions that the attested §§ notified; requeue the rest (F17/K16)."""
-    mark_notified(session, actor, attested, _note, domain.SOURCE, queries.decision)
-    mark_notified(session, actor, attested, _note, _COMMITTEE, lambda *_: None)
+    mark_notified(session, actor, attested, _record_audit, domain.SOURCE, queries.get_decision)
+    mark_notified(session, actor, attested, _record_audit, _COMMITTEE, lambda *_: None)
 
 
 def mark_notified(
@@ -283,25 +295,30 @@ def mark_notified(
     for matter in agenda_queries.list_matters_on_agenda(session, attested.meeting_id):
         if not (matter.source or "").startswith(source):
             continue
-        made = find(session, int((matter.source or "").removeprefix(source)))
+        decision = find(session, int((matter.source or "").removeprefix(source)))
         item_id = matter.agenda_item_id
-        at = next((one for one in paragraphs if one.agenda_item_id == item_id), None)
-        if at is None or not is_dealt_with(at):
+        paragraph = next(
+            (candidate for candidate in paragraphs if candidate.agenda_item_id == item_id), None
+        )
+        if paragraph is None or not is_dealt_with(paragraph):
             agenda_services.requeue_matters(session, [matter])
-        elif made:
-            made.notified_in, made.notified_on = at.label, attested.meeting_on
-            told = f"registrerade att {made.label} anmäldes i {at.label} den {attested.meeting_on}"
-            note(session, actor, made, "notified", told)
+        elif decision:
+            decision.notified_in, decision.notified_on = paragraph.label, attested.meeting_on
+            sentence = (
+                f"registrerade att {decision.label} anmäldes i {paragraph.label} den "
+                f"{attested.meeting_on}"
+            )
+            note(session, actor, decision, "notified", sentence)
 
 
-def decision_series(_session: Session, year: int) -> list[NumberSeries]:
+def list_decision_series(_session: Session, year: int) -> list[NumberSeries]:
     """Return the year's series, one for each kind of decision (rule NUM)."""
     return [
         NumberSeries(
-            domain.series(kind, year),
+            domain.build_counter_name(kind, year),
             Numbered.OUTSIDE,
             f"Nästa {word.lower()}",
-            partial(label, kind, year=year),
+            partial(format_label, kind, year=year),
         )
         for kind, word in domain.KIND_WORDS.items()
     ]

@@ -15,14 +15,14 @@ from app.meetings.minutes.services import attested, attested_immediately
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    attested.subscribe(services.notified)
-    attested.subscribe(services.pass_on)
-    attested_immediately.subscribe(services.pass_on)
-    number_series.subscribe(services.decision_series)
-    tasks.subscribe(routes.notification_tasks)
-    workspace_panels.subscribe(routes.notification_panel)
-    case_deadlines.subscribe(routes.deadlines)
-    case_panels.subscribe(routes.decisions_panel)
+    attested.subscribe(services.on_minutes_attested)
+    attested.subscribe(services.queue_committee_minutes)
+    attested_immediately.subscribe(services.queue_committee_minutes)
+    number_series.subscribe(services.list_decision_series)
+    tasks.subscribe(routes.list_notification_tasks)
+    workspace_panels.subscribe(routes.build_notification_panel)
+    case_deadlines.subscribe(routes.map_case_deadlines)
+    case_panels.subscribe(routes.build_case_panel)
     menu.add_item(
         app,
         "Möten",

@@ -32,7 +32,7 @@ _APPLICANT = ("sökande", "sökanden", "den sökande")
 _OWN_FILE = ("akt", "akten", "diariet", "till handlingarna", "ad acta")
 
 
-class Way(StrEnum):
+class DeliveryMethod(StrEnum):
     """How a recipient gets the extract, or that it is not needed."""
 
     MAIL = "mail"
@@ -41,13 +41,13 @@ class Way(StrEnum):
 
 
 WAY_WORDS = {
-    Way.MAIL: "E-post",
-    Way.LETTER: "Brev",
-    Way.NOT_NEEDED: "Behövs inte",
+    DeliveryMethod.MAIL: "E-post",
+    DeliveryMethod.LETTER: "Brev",
+    DeliveryMethod.NOT_NEEDED: "Behövs inte",
 }
 
 
-class State(StrEnum):
+class DeliveryState(StrEnum):
     """The delivery state for one recipient."""
 
     OPEN = "open"
@@ -61,15 +61,15 @@ class State(StrEnum):
     DECISION_LETTER = "decision_letter"
 
 
-WAITING = frozenset({State.OPEN, State.FAILED, State.PRINTED})
+WAITING = frozenset({DeliveryState.OPEN, DeliveryState.FAILED, DeliveryState.PRINTED})
 """What somebody at the office has to do something about."""
 
 MARKS = {  # what goes by mail has the marks of its letter
-    State.OPEN: "missing",
-    State.PRINTED: "missing",
-    State.POSTED: "done",
-    State.NOT_NEEDED: "skipped",
-    State.DECISION_LETTER: "done",
+    DeliveryState.OPEN: "missing",
+    DeliveryState.PRINTED: "missing",
+    DeliveryState.POSTED: "done",
+    DeliveryState.NOT_NEEDED: "skipped",
+    DeliveryState.DECISION_LETTER: "done",
 }
 
 
@@ -77,30 +77,32 @@ MARKS = {  # what goes by mail has the marks of its letter
 class Sent:
     """The known facts about one dispatch."""
 
-    way: Way
+    way: DeliveryMethod
     sent_at: datetime | None = None
     failed_at: datetime | None = None
     last_error: str = ""
     posted_on: date | None = None
 
 
-def state_of(sent: Sent | None, *, not_needed: str = "", by_letter: bool = False) -> State:
+def derive_state(
+    facts: Sent | None, *, not_needed: str = "", by_letter: bool = False
+) -> DeliveryState:
     """Derive the delivery state; ``by_letter`` if the applicant gets a decision letter."""
     if not_needed:
-        return State.NOT_NEEDED
-    if sent is None:
-        return State.DECISION_LETTER if by_letter else State.OPEN
-    if sent.way is Way.LETTER:
-        return State.POSTED if sent.posted_on else State.PRINTED
-    if sent.sent_at:
-        return State.SENT
-    if sent.failed_at:
-        return State.FAILED
-    return State.RETRYING if sent.last_error else State.QUEUED
+        return DeliveryState.NOT_NEEDED
+    if facts is None:
+        return DeliveryState.DECISION_LETTER if by_letter else DeliveryState.OPEN
+    if facts.way is DeliveryMethod.LETTER:
+        return DeliveryState.POSTED if facts.posted_on else DeliveryState.PRINTED
+    if facts.sent_at:
+        return DeliveryState.SENT
+    if facts.failed_at:
+        return DeliveryState.FAILED
+    return DeliveryState.RETRYING if facts.last_error else DeliveryState.QUEUED
 
 
 @dataclass(frozen=True, slots=True)
-class Known:
+class Contact:
     """A person in the register with an e-mail address."""
 
     name: str
@@ -112,53 +114,55 @@ class Known:
 class Suggestion:
     """A suggested delivery method and address for a recipient line, and its source."""
 
-    way: Way
+    way: DeliveryMethod
     address: str = ""
     others: tuple[str, ...] = ()  # further addresses of the same name
     note: str = ""
 
 
-def suggest(line: str, known: Iterable[Known]) -> Suggestion:
+def suggest_delivery(line: str, contacts: Iterable[Contact]) -> Suggestion:
     """Suggest a delivery method and address for a recipient line by matching names.
 
     The whole line is tried, then each comma-separated part, first as a person's name and then as an
     organisation's. A line that only means the association's own file is not sent anywhere. A person
     makes the final choice.
     """
-    if _plain(line) in _OWN_FILE:
-        return Suggestion(Way.NOT_NEEDED, note="Utdraget finns i ärendets akt.")
-    found = list(known)
+    if _normalize(line) in _OWN_FILE:
+        return Suggestion(DeliveryMethod.NOT_NEEDED, note="Utdraget finns i ärendets akt.")
+    all_contacts = list(contacts)
     for part in (line, *line.split(",")):
-        rows = _named(_plain(part), found)
-        if rows:
-            first, *others = list(dict.fromkeys(one.email for one in rows))
-            return Suggestion(Way.MAIL, first, tuple(others), note=_whose(rows[0]))
-    return Suggestion(Way.MAIL)
+        matches = _match_contacts(_normalize(part), all_contacts)
+        if matches:
+            first, *others = list(dict.fromkeys(contact.email for contact in matches))
+            return Suggestion(
+                DeliveryMethod.MAIL, first, tuple(others), note=_describe_contact(matches[0])
+            )
+    return Suggestion(DeliveryMethod.MAIL)
 
 
-def _named(name: str, known: Sequence[Known]) -> list[Known]:
+def _match_contacts(name: str, contacts: Sequence[Contact]) -> list[Contact]:
     if not name:
         return []
-    people = [one for one in known if _plain(one.name) == name]
-    return people or [one for one in known if _plain(one.organisation) == name]
+    people = [contact for contact in contacts if _normalize(contact.name) == name]
+    return people or [contact for contact in contacts if _normalize(contact.organisation) == name]
 
 
-def _whose(one: Known) -> str:
-    return ", ".join(filter(None, (one.name, one.organisation)))
+def _describe_contact(contact: Contact) -> str:
+    return ", ".join(filter(None, (contact.name, contact.organisation)))
 
 
-def _plain(text: str) -> str:
+def _normalize(text: str) -> str:
     return " ".join(text.split()).strip(" .;,:").casefold()
 
 
 def is_applicant(line: str, organisation: str) -> bool:
     """Say whether a line means the applicant, by the word or by the organisation's name."""
-    plain = _plain(line)
-    return plain in _APPLICANT or bool(organisation and plain == _plain(organisation))
+    plain = _normalize(line)
+    return plain in _APPLICANT or bool(organisation and plain == _normalize(organisation))
 
 
 @dataclass(frozen=True, slots=True)
-class Decided:
+class DecidedParagraph:
     """A frozen §, with the parts that the e-mail quotes."""
 
     label: str  # "§ 62"

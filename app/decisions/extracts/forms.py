@@ -7,8 +7,8 @@ from wtforms import FieldList, FormField, RadioField
 from wtforms import Form as PlainForm
 from wtforms.widgets import HiddenInput
 
-from app.decisions.extracts.domain import WAY_WORDS, Suggestion, Way
-from app.decisions.extracts.services import Choice, checked
+from app.decisions.extracts.domain import WAY_WORDS, DeliveryMethod, Suggestion
+from app.decisions.extracts.services import Choice, validate_address
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.http.forms import ApprovalReasonField, DateField, Form, TextField
 
@@ -21,8 +21,8 @@ class RecipientRow(PlainForm):
     way = RadioField(
         "Leveranssätt",
         choices={str(way): words for way, words in WAY_WORDS.items()},
-        coerce=Way,
-        default=Way.MAIL,
+        coerce=DeliveryMethod,
+        default=DeliveryMethod.MAIL,
     )
     address = TextField("E-postadress, adress på kuvertet eller skäl", limit=500)
 
@@ -32,14 +32,14 @@ class RecipientRow(PlainForm):
 
     def validate(self, extra_validators: Any = None) -> bool:
         """Require what the delivery method needs; a posted letter may use just the name."""
-        fine = super().validate(extra_validators)
+        is_valid = super().validate(extra_validators)
         text, name = self.address.data or "", self.name.data or "mottagaren"
         try:
-            self.address.data = checked(self.way.data, text, name)
+            self.address.data = validate_address(self.way.data, text, name)
         except DomainError as error:
             self.address.errors = self.address.errors or [format_error(error)]
             return False
-        return bool(fine)
+        return bool(is_valid)
 
 
 class SendForm(Form):
@@ -55,18 +55,22 @@ class SendForm(Form):
             {
                 "ids": ",".join(map(str, ids)),
                 "name": name,
-                "way": found.way,
-                "address": found.address if found.way is Way.MAIL else found.note,
+                "way": suggestion.way,
+                "address": suggestion.address
+                if suggestion.way is DeliveryMethod.MAIL
+                else suggestion.note,
             }
-            for name, ids, found in lines
+            for name, ids, suggestion in lines
         ]
         return cls(data={"recipients": rows})
 
     @property
     def summary_errors(self) -> list[tuple[str | None, str]]:
         """The error messages, each linked to the field in its own row."""
-        whole = [one for one in super().summary_errors if one[0] != f"#{self.recipients.id}"]
-        return whole + [
+        form_errors = [
+            error for error in super().summary_errors if error[0] != f"#{self.recipients.id}"
+        ]
+        return form_errors + [
             (f"#{field.id}", str(text))
             for entry in self.recipients
             for field in entry.form
@@ -76,7 +80,7 @@ class SendForm(Form):
     def choices(self) -> list[Choice]:
         """Return what was chosen, as the service wants it."""
         return [
-            Choice(_ids(row["ids"]), row["way"], row["address"] or "")
+            Choice(_parse_ids(row["ids"]), row["way"], row["address"] or "")
             for row in self.recipients.data
         ]
 
@@ -86,8 +90,8 @@ class SendForm(Form):
         return next((row for row in rows if row.name.data == name), None)
 
 
-def _ids(text: str | None) -> tuple[int, ...]:
-    return tuple(int(one) for one in (text or "").split(",") if one.isdecimal())
+def _parse_ids(text: str | None) -> tuple[int, ...]:
+    return tuple(int(part) for part in (text or "").split(",") if part.isdecimal())
 
 
 class PostedForm(Form):

@@ -5,7 +5,7 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
-from app.decisions.extracts.domain import Way
+from app.decisions.extracts.domain import DeliveryMethod
 from app.kernel.database.append_only import append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
 from app.kernel.mail.outbox import OutboxMessage
@@ -17,7 +17,7 @@ class Dispatch(Base):
 
     __tablename__ = "dispatch"
     __table_args__ = (
-        enum_check("way", Way),
+        enum_check("way", DeliveryMethod),
         UniqueConstraint("extract_id", "address"),
         CheckConstraint("way <> 'not_needed'", name="goes_somewhere"),
         CheckConstraint("recipient <> '' AND address <> ''", name="has_address"),
@@ -27,7 +27,7 @@ class Dispatch(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     extract_id: Mapped[int] = mapped_column(ForeignKey("extract.id"))
-    way: Mapped[Way]
+    way: Mapped[DeliveryMethod]
     recipient: Mapped[str]  # as the minutes call them; several are parted by semicolons
     address: Mapped[str]  # of the mail, or what stands on the envelope
     # Another mail takes its place when it is sent again.

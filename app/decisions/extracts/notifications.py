@@ -4,12 +4,12 @@ from collections.abc import Sequence
 from datetime import date
 
 from app.association.organisation.domain import format_mid_sentence
-from app.decisions.extracts.domain import Decided, Letter
+from app.decisions.extracts.domain import DecidedParagraph, Letter
 from app.kernel.mail.templating import format_body, render_email
 
 
 def render_extract_email(
-    paragraphs: Sequence[Decided],
+    paragraphs: Sequence[DecidedParagraph],
     *,
     association: str,
     body_name: str,

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session, joinedload
 
 from app.association.accounts.models import Person
 from app.association.register.models import Case
-from app.decisions.extracts.domain import Known, Sent, Way, is_applicant
+from app.decisions.extracts.domain import Contact, DeliveryMethod, Sent, is_applicant
 from app.decisions.extracts.models import Dispatch, DispatchRecipient
 from app.documents.files.models import FileVersion
 from app.kernel.core.hooks import Hook
@@ -36,7 +36,7 @@ class WaitingLine(NamedTuple):
     held_on: date
     case_id: int | None
     name: str
-    way: Way | None  # None: nothing has been done yet
+    way: DeliveryMethod | None  # None: nothing has been done yet
 
 
 class LetterRow(NamedTuple):
@@ -55,7 +55,7 @@ class CaseRow(NamedTuple):
     held_on: date
     paragraphs: str
     recipient: str
-    way: Way
+    way: DeliveryMethod
     posted_on: date | None
     sent_at: datetime | None
     failed_at: datetime | None
@@ -65,25 +65,36 @@ class CaseRow(NamedTuple):
 applicant_letters: Hook[[Session, Sequence[int]], list[LetterRow]] = Hook()
 """The decision letters about some cases. Their applicants need no extract."""
 
-applicant_contacts: Hook[[Session], list[Known]] = Hook()
+applicant_contacts: Hook[[Session], list[Contact]] = Hook()
 """The people behind each application, to suggest as recipients."""
 
 
-def finds(session: Session, paragraphs: Iterable[Paragraph]) -> list[SensitiveFinding]:
+def list_sensitive_findings(
+    session: Session, paragraphs: Iterable[Paragraph]
+) -> list[SensitiveFinding]:
     """List content in these §§ that may be too sensitive to e-mail (rules O3, GDPR)."""
-    every = {one.id: one for one in paragraphs}
-    rows = session.execute(_marks_and_acts(list(every))).all()
-    found: list[SensitiveFinding] = []
-    for one in every.values():
-        place, where = f"paragraph:{one.id}", f"§ {one.number}"
-        own = [row for row in rows if row.id == one.id]
-        found += secrecy_findings(max(row.secrecy for row in own), place=place, where=where)
-        texts = [one.heading, one.background, one.notes, *(clause.text for clause in one.clauses)]
-        found += scan_data([*texts, *sorted(row.said for row in own)], place=place, where=where)
-    return found
+    paragraphs_by_id = {paragraph.id: paragraph for paragraph in paragraphs}
+    rows = session.execute(_select_secrecy_and_texts(list(paragraphs_by_id))).all()
+    findings: list[SensitiveFinding] = []
+    for paragraph in paragraphs_by_id.values():
+        place, where = f"paragraph:{paragraph.id}", f"§ {paragraph.number}"
+        paragraph_rows = [row for row in rows if row.id == paragraph.id]
+        findings += secrecy_findings(
+            max(row.secrecy for row in paragraph_rows), place=place, where=where
+        )
+        texts = [
+            paragraph.heading,
+            paragraph.background,
+            paragraph.notes,
+            *(clause.text for clause in paragraph.clauses),
+        ]
+        findings += scan_data(
+            [*texts, *sorted(row.said for row in paragraph_rows)], place=place, where=where
+        )
+    return findings
 
 
-def _marks_and_acts(paragraph_ids: Sequence[int]) -> db.Statement:
+def _select_secrecy_and_texts(paragraph_ids: Sequence[int]) -> db.Statement:
     """Select each §'s secrecy provision, motions, dissents, statements and rättelser."""
     provision = func.coalesce(
         func.nullif(AgendaItem.secrecy, ""), Case.confidentiality_provision, ""
@@ -95,8 +106,8 @@ def _marks_and_acts(paragraph_ids: Sequence[int]) -> db.Statement:
         .where(Paragraph.id.in_(paragraph_ids))
     )
     acts = (
-        select(at, literal(""), said).where(at.in_(paragraph_ids))
-        for at, said in (
+        select(id_column, literal(""), text_column).where(id_column.in_(paragraph_ids))
+        for id_column, text_column in (
             (Motion.paragraph_id, Motion.text),
             (Dissent.paragraph_id, Dissent.motivation),
             (Statement.paragraph_id, Statement.text),
@@ -108,7 +119,7 @@ def _marks_and_acts(paragraph_ids: Sequence[int]) -> db.Statement:
     return union_all(marks, *acts)
 
 
-def recipients(session: Session, meeting_id: int) -> Sequence[DispatchRecipient]:
+def list_recipients(session: Session, meeting_id: int) -> Sequence[DispatchRecipient]:
     """Return everybody that the §§ of a meeting go to, in the order of the minutes."""
     return session.scalars(
         select(DispatchRecipient)
@@ -124,24 +135,24 @@ def recipients(session: Session, meeting_id: int) -> Sequence[DispatchRecipient]
     ).all()
 
 
-def recipient(session: Session, *, meeting_id: int, recipient_id: int) -> DispatchRecipient:
+def get_recipient(session: Session, *, meeting_id: int, recipient_id: int) -> DispatchRecipient:
     """Return one recipient of this very meeting; raises NotFound."""
-    found = session.scalar(
+    recipient = session.scalar(
         select(DispatchRecipient)
         .where(DispatchRecipient.id == recipient_id, DispatchRecipient.meeting_id == meeting_id)
         .options(joinedload(DispatchRecipient.dispatch).joinedload(Dispatch.message))
         .execution_options(populate_existing=True)
     )
-    return db.or_404(found)
+    return db.or_404(recipient)
 
 
-def frozen_rows(version: MinutesVersion) -> list[dict[str, Any]]:
+def get_frozen_paragraphs(version: MinutesVersion) -> list[dict[str, Any]]:
     """Return the §§ of a frozen version as they were printed."""
     rows: list[dict[str, Any]] = (version.file_version.data or {}).get("paragrafer") or []
     return rows
 
 
-def sent_of(dispatch: Dispatch) -> Sent:
+def build_delivery_facts(dispatch: Dispatch) -> Sent:
     """Build the delivery facts of a dispatch whose e-mail is already loaded."""
     mail = dispatch.message
     if mail is None:
@@ -149,7 +160,7 @@ def sent_of(dispatch: Dispatch) -> Sent:
     return Sent(dispatch.way, mail.sent_at, mail.failed_at, mail.last_error or "")
 
 
-def listed(session: Session, paragraph_ids: Iterable[int]) -> set[tuple[int, str]]:
+def get_listed_pairs(session: Session, paragraph_ids: Iterable[int]) -> set[tuple[int, str]]:
     """Return the (paragraph id, name) pairs already listed as recipients of these §§."""
     rows = session.execute(
         select(DispatchRecipient.paragraph_id, DispatchRecipient.name).where(
@@ -159,19 +170,19 @@ def listed(session: Session, paragraph_ids: Iterable[int]) -> set[tuple[int, str
     return {(paragraph_id, name) for paragraph_id, name in rows}
 
 
-def numbered(session: Session, meeting_id: int) -> dict[int, Paragraph]:
+def map_paragraphs_by_number(session: Session, meeting_id: int) -> dict[int, Paragraph]:
     """Return the §§ of a meeting that have numbers, by number."""
     rows = session.scalars(
         select(Paragraph)
         .where(Paragraph.meeting_id == meeting_id, Paragraph.number.is_not(None))
         .order_by(Paragraph.number)
     )
-    return {one.number: one for one in rows if one.number is not None}
+    return {paragraph.number: paragraph for paragraph in rows if paragraph.number is not None}
 
 
-def dispatch(session: Session, *, meeting_id: int, dispatch_id: int) -> Dispatch:
+def get_dispatch(session: Session, *, meeting_id: int, dispatch_id: int) -> Dispatch:
     """Return a dispatch of this meeting; raises NotFound."""
-    found = session.scalar(
+    dispatch = session.scalar(
         select(Dispatch)
         .join(Dispatch.extract)
         .join(MinutesVersion, MinutesVersion.id == Extract.minutes_version_id)
@@ -184,10 +195,10 @@ def dispatch(session: Session, *, meeting_id: int, dispatch_id: int) -> Dispatch
         )
         .execution_options(populate_existing=True)
     )
-    return db.or_404(found)
+    return db.or_404(dispatch)
 
 
-def day_of(session: Session, message_id: int) -> date | None:
+def find_meeting_day(session: Session, message_id: int) -> date | None:
     """Return the day of the meeting whose extract an e-mail carries, or None."""
     return session.scalar(
         select(Meeting.day)
@@ -198,7 +209,7 @@ def day_of(session: Session, message_id: int) -> date | None:
     )
 
 
-def dispatch_to(session: Session, *, extract_id: int, address: str) -> Dispatch | None:
+def find_dispatch(session: Session, *, extract_id: int, address: str) -> Dispatch | None:
     """Return the sending of an extract to an address, or None."""
     return session.scalar(
         select(Dispatch)
@@ -207,7 +218,7 @@ def dispatch_to(session: Session, *, extract_id: int, address: str) -> Dispatch 
     )
 
 
-def extract_of(session: Session, *, version_id: int, paragraphs: str) -> Extract | None:
+def find_extract(session: Session, *, version_id: int, paragraphs: str) -> Extract | None:
     """Return the latest extract of the same §§ of the same minutes, or None."""
     return session.scalar(
         select(Extract)
@@ -218,25 +229,25 @@ def extract_of(session: Session, *, version_id: int, paragraphs: str) -> Extract
     )
 
 
-def _to_do() -> ColumnElement[bool]:
+def _needs_action() -> ColumnElement[bool]:
     """Build the SQL condition for a recipient that needs action, as in domain.WAITING."""
     untouched = and_(DispatchRecipient.dispatch_id.is_(None), DispatchRecipient.not_needed == "")
-    unposted = and_(Dispatch.way == Way.LETTER, Dispatch.posted_on.is_(None))
+    unposted = and_(Dispatch.way == DeliveryMethod.LETTER, Dispatch.posted_on.is_(None))
     return or_(untouched, unposted, OutboxMessage.failed_at.is_not(None))
 
 
-def waiting(session: Session) -> list[WaitingLine]:
+def list_waiting_recipients(session: Session) -> list[WaitingLine]:
     """List the recipients, across all meetings, that the office has to act on.
 
     An applicant who gets a decision letter about the same § is not among them.
     """
-    found = db.fetch_all(session, WaitingLine, _select_waiting())
-    cases = {one.case_id for one in found if one.case_id is not None and one.way is None}
-    letters = decision_letters(session, cases)
+    lines = db.fetch_all(session, WaitingLine, _select_waiting())
+    case_ids = {line.case_id for line in lines if line.case_id is not None and line.way is None}
+    letters = list_decision_letters(session, case_ids)
     return [
-        one
-        for one in found
-        if one.way or not applicants_letter(one.name, one.case_id, one.held_on, letters)
+        line
+        for line in lines
+        if line.way or not find_applicant_letter(line.name, line.case_id, line.held_on, letters)
     ]
 
 
@@ -254,33 +265,33 @@ def _select_waiting() -> db.Statement:
         .join(Paragraph, Paragraph.id == DispatchRecipient.paragraph_id)
         .outerjoin(Dispatch, Dispatch.id == DispatchRecipient.dispatch_id)
         .outerjoin(OutboxMessage, OutboxMessage.id == Dispatch.outbox_message_id)
-        .where(_to_do())
+        .where(_needs_action())
         .order_by(Meeting.held_on, DispatchRecipient.id)
     )
 
 
-def applicants_letter(
+def find_applicant_letter(
     name: str, case_id: int | None, held_on: date, letters: Iterable[LetterRow]
 ) -> LetterRow | None:
     """Return the decision letter to the applicant that a line means, about that day's decision."""
     return next(
         (
-            one
-            for one in letters
-            if (one.case_id, one.held_on) == (case_id, held_on)
-            and is_applicant(name, one.organisation)
+            letter
+            for letter in letters
+            if (letter.case_id, letter.held_on) == (case_id, held_on)
+            and is_applicant(name, letter.organisation)
         ),
         None,
     )
 
 
-def decision_letters(session: Session, case_ids: Iterable[int]) -> list[LetterRow]:
+def list_decision_letters(session: Session, case_ids: Iterable[int]) -> list[LetterRow]:
     """Return the attested decisions about applications on some cases, with their letters."""
     ids = sorted(case_ids)
     return list(chain.from_iterable(applicant_letters(session, ids))) if ids else []
 
 
-def known(session: Session) -> list[Known]:
+def list_contacts(session: Session) -> list[Contact]:
     """Return everybody who can be written to: people, and those behind each application."""
     people = (
         select(Person.name.label("name"), Person.organisation, Person.email)
@@ -288,12 +299,12 @@ def known(session: Session) -> list[Known]:
         .order_by(Person.sort_key, Person.id)
     )
     return [
-        *db.fetch_all(session, Known, people),
+        *db.fetch_all(session, Contact, people),
         *chain.from_iterable(applicant_contacts(session)),
     ]
 
 
-def about_case(session: Session, case_id: int) -> list[CaseRow]:
+def list_case_dispatches(session: Session, case_id: int) -> list[CaseRow]:
     """Return the extracts that were sent about a case, in one statement."""
     statement = (
         select(

@@ -13,7 +13,7 @@ from app.association.organisation import queries as organisation
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.decisions.extracts import queries
-from app.decisions.extracts.domain import Decided, Letter, Way
+from app.decisions.extracts.domain import DecidedParagraph, DeliveryMethod, Letter
 from app.decisions.extracts.models import Dispatch, DispatchRecipient
 from app.decisions.extracts.notifications import render_extract_email
 from app.documents.screening import queries as screening_queries
@@ -35,25 +35,25 @@ if TYPE_CHECKING:
     from app.meetings.minutes.models import Extract, MinutesVersion
 
 
-_note = audit_log.Recorder("dispatch")
+_record_audit = audit_log.Recorder("dispatch")
 
 
-def list_recipients(session: Session, _actor: Actor | None, minutes: AttestedMinutes) -> None:
+def create_recipients(session: Session, _actor: Actor | None, minutes: AttestedMinutes) -> None:
     """Create the recipient rows of each § from the frozen minutes, once they are attested.
 
     What a § attested at once listed before the minutes is not listed again (rule IMM).
     """
     version = minutes_queries.get_version(session, minutes.version_id)
-    paragraphs = queries.numbered(session, minutes.meeting_id)
-    wanted = [
+    paragraphs = queries.map_paragraphs_by_number(session, minutes.meeting_id)
+    entries = [
         (paragraphs[row["tal"]], row["nummer"], position, name)
-        for row in queries.frozen_rows(version)
+        for row in queries.get_frozen_paragraphs(version)
         if row["tal"] in paragraphs
         for position, name in enumerate(dict.fromkeys(row.get("expedieras") or ()))
         if minutes.paragraph_id in {None, paragraphs[row["tal"]].id}
     ]
-    before = queries.listed(session, {paragraph.id for paragraph, *_ in wanted})
-    made = [
+    already_listed = queries.get_listed_pairs(session, {paragraph.id for paragraph, *_ in entries})
+    recipients = [
         DispatchRecipient(
             meeting_id=minutes.meeting_id,
             minutes_version_id=version.id,
@@ -62,14 +62,16 @@ def list_recipients(session: Session, _actor: Actor | None, minutes: AttestedMin
             position=position,
             name=name,
         )
-        for paragraph, label, position, name in wanted
-        if (paragraph.id, name) not in before
+        for paragraph, label, position, name in entries
+        if (paragraph.id, name) not in already_listed
     ]
-    session.add_all(made)
-    if made:
+    session.add_all(recipients)
+    if recipients:
         meeting = agenda_queries.get_meeting(session, minutes.meeting_id)
-        told = f"listade {pluralize(len(made), 'en mottagare', 'mottagare')} av protokollsutdrag"
-        _note(session, None, meeting, "listed", told)
+        sentence = (
+            f"listade {pluralize(len(recipients), 'en mottagare', 'mottagare')} av protokollsutdrag"
+        )
+        _record_audit(session, None, meeting, "listed", sentence)
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,7 +82,7 @@ class Choice:
     """
 
     recipient_ids: tuple[int, ...]
-    way: Way
+    way: DeliveryMethod
     address: str
 
 
@@ -92,7 +94,7 @@ class Outcome:
     letters: int
 
 
-def send(
+def send_extracts(
     session: Session,
     *,
     actor: Actor | None,
@@ -116,49 +118,61 @@ def send(
     """
     agenda_queries.lock_meeting(session, meeting_id)
     meeting = agenda_queries.get_meeting(session, meeting_id)
-    rows = _open_rows(session, meeting_id, numbers)
-    picked = [(one, [rows[n] for n in one.recipient_ids if n in rows]) for one in choices]
+    rows = _map_unsent_recipients(session, meeting_id, numbers)
+    picked = [
+        (
+            choice,
+            [rows[recipient_id] for recipient_id in choice.recipient_ids if recipient_id in rows],
+        )
+        for choice in choices
+    ]
     picked = [(choice, lines) for choice, lines in picked if lines]
     for choice, lines in picked:
-        checked(choice.way, choice.address, lines[0].name)
-    goes = [one for one in picked if one[0].way is not Way.NOT_NEEDED]
-    if any(choice.way is Way.MAIL for choice, _ in picked):
-        every = queries.numbered(session, meeting_id)  # also a § that has nobody left to go to
-        finds = queries.finds(session, [one for at, one in every.items() if at in numbers])
-        screening.approve_findings(session, actor=actor, findings=finds, reason=release_reason)
-        if screening_queries.list_unapproved_findings(session, finds):
+        validate_address(choice.way, choice.address, lines[0].name)
+    deliveries = [pair for pair in picked if pair[0].way is not DeliveryMethod.NOT_NEEDED]
+    if any(choice.way is DeliveryMethod.MAIL for choice, _ in picked):
+        paragraphs = queries.map_paragraphs_by_number(
+            session, meeting_id
+        )  # also a § that has nobody left to go to
+        findings = queries.list_sensitive_findings(
+            session, [paragraph for number, paragraph in paragraphs.items() if number in numbers]
+        )
+        screening.approve_findings(session, actor=actor, findings=findings, reason=release_reason)
+        if screening_queries.list_unapproved_findings(session, findings):
             raise DomainError("dispatch.secret", field="release_reason")
-    _not_needed(session, actor, meeting, picked)
-    if not goes:
+    _mark_not_needed(session, actor, meeting, picked)
+    if not deliveries:
         return Outcome(0, 0)
-    version, extract = _extract(session, actor, meeting, numbers)
-    mail = _letter(session, meeting, version, extract, numbers)
-    return _Sending(session, actor, meeting, extract).to_all(mail, goes)
+    version, extract = _get_or_create_extract(session, actor, meeting, numbers)
+    mail = _build_extract_email(session, meeting, version, extract, numbers)
+    return _Sending(session, actor, meeting, extract).dispatch_all(mail, deliveries)
 
 
 Picked = tuple[Choice, list[DispatchRecipient]]
 
 
-def _open_rows(
+def _map_unsent_recipients(
     session: Session, meeting_id: int, numbers: Sequence[int]
 ) -> dict[int, DispatchRecipient]:
     if not numbers:
         raise DomainError("dispatch.nothing_chosen")
-    found = {
-        one.id: one
-        for one in queries.recipients(session, meeting_id)
-        if one.paragraph.number in numbers and one.dispatch_id is None and not one.not_needed
+    recipients_by_id = {
+        recipient.id: recipient
+        for recipient in queries.list_recipients(session, meeting_id)
+        if recipient.paragraph.number in numbers
+        and recipient.dispatch_id is None
+        and not recipient.not_needed
     }
-    if not found:
+    if not recipients_by_id:
         raise DomainError("dispatch.nothing_left")
-    return found
+    return recipients_by_id
 
 
-def checked(way: Way, address: str, name: str) -> str:
+def validate_address(way: DeliveryMethod, address: str, name: str) -> str:
     """Validate and normalise the address or reason that a delivery method requires."""
-    if way is Way.NOT_NEEDED and not address.strip():
+    if way is DeliveryMethod.NOT_NEEDED and not address.strip():
         raise DomainError("dispatch.no_reason", name=name)
-    if way is not Way.MAIL:
+    if way is not DeliveryMethod.MAIL:
         return address
     if not address.strip():
         raise DomainError("dispatch.no_address", name=name)
@@ -168,50 +182,52 @@ def checked(way: Way, address: str, name: str) -> str:
         raise DomainError("dispatch.not_email", why=str(error)) from None
 
 
-def _not_needed(
+def _mark_not_needed(
     session: Session, actor: Actor | None, meeting: Meeting, picked: Iterable[Picked]
 ) -> None:
     for choice, lines in picked:
-        for line in lines if choice.way is Way.NOT_NEEDED else ():
+        for line in lines if choice.way is DeliveryMethod.NOT_NEEDED else ():
             line.not_needed = choice.address.strip()
             sentence = f"registrerade att {line.name} inte behöver något utdrag av {line.label}"
-            _note(session, actor, meeting, "not_needed", f"{sentence}: {line.not_needed}")
+            _record_audit(session, actor, meeting, "not_needed", f"{sentence}: {line.not_needed}")
 
 
-def _extract(
+def _get_or_create_extract(
     session: Session, actor: Actor | None, meeting: Meeting, numbers: Sequence[int]
 ) -> tuple[MinutesVersion, Extract]:
     """Return the extract of these §§: the one that was made before, or a new one."""
     version, context = minutes_services.prepare_extract(
         session, actor=actor, meeting=meeting, numbers=numbers
     )
-    before = queries.extract_of(
+    existing = queries.find_extract(
         session, version_id=version.id, paragraphs=str(context["paragrafspann"])
     )
-    if before is not None:
-        return version, before
-    made = minutes_services.make_extract(session, actor=actor, meeting=meeting, numbers=numbers)
+    if existing is not None:
+        return version, existing
+    extract = minutes_services.make_extract(session, actor=actor, meeting=meeting, numbers=numbers)
     session.flush()
-    return version, made
+    return version, extract
 
 
-def _letter(
+def _build_extract_email(
     session: Session,
     meeting: Meeting,
     version: MinutesVersion,
     extract: Extract,
     numbers: Sequence[int],
 ) -> Letter:
-    head = organisation.get_association(session)
+    association = organisation.get_association(session)
     return render_extract_email(
         [
-            Decided(row["nummer"], row["rubrik"], row["beslut_inledning"], tuple(row["beslut"]))
-            for row in queries.frozen_rows(version)
+            DecidedParagraph(
+                row["nummer"], row["rubrik"], row["beslut_inledning"], tuple(row["beslut"])
+            )
+            for row in queries.get_frozen_paragraphs(version)
             if row["tal"] in numbers
         ],
-        association=head.name,
-        telephone=head.telephone,
-        address=head.email,
+        association=association.name,
+        telephone=association.telephone,
+        address=association.email,
         body_name=meeting.body.name,
         span=extract.paragraphs,
         held_on=meeting.held_on,
@@ -220,7 +236,7 @@ def _letter(
     )
 
 
-def _names(lines: Iterable[DispatchRecipient]) -> str:
+def _join_names(lines: Iterable[DispatchRecipient]) -> str:
     return "; ".join(dict.fromkeys(line.name for line in lines))
 
 
@@ -233,49 +249,55 @@ class _Sending:
     meeting: Meeting
     extract: Extract
 
-    def to_all(self, mail: Letter, goes: Iterable[Picked]) -> Outcome:
+    def dispatch_all(self, mail: Letter, deliveries: Iterable[Picked]) -> Outcome:
         """Create one dispatch for each address that has none yet."""
-        together: dict[tuple[Way, str], list[DispatchRecipient]] = {}
-        for choice, lines in goes:
+        lines_by_address: dict[tuple[DeliveryMethod, str], list[DispatchRecipient]] = {}
+        for choice, lines in deliveries:
             address = choice.address.strip()
-            address = address.lower() if choice.way is Way.MAIL else address or lines[0].name
-            together.setdefault((choice.way, address), []).extend(lines)
+            address = (
+                address.lower() if choice.way is DeliveryMethod.MAIL else address or lines[0].name
+            )
+            lines_by_address.setdefault((choice.way, address), []).extend(lines)
         mailed: list[DispatchRecipient] = []
-        counts = dict.fromkeys(Way, 0)
-        for (way, address), lines in together.items():
-            made = queries.dispatch_to(self.session, extract_id=self.extract.id, address=address)
-            if made is None:
-                made = self._dispatch(mail, way, address, _names(lines))
+        counts = dict.fromkeys(DeliveryMethod, 0)
+        for (way, address), lines in lines_by_address.items():
+            dispatch = queries.find_dispatch(
+                self.session, extract_id=self.extract.id, address=address
+            )
+            if dispatch is None:
+                dispatch = self._create_dispatch(mail, way, address, _join_names(lines))
                 counts[way] += 1
-                mailed += lines if way is Way.MAIL else []
+                mailed += lines if way is DeliveryMethod.MAIL else []
             for line in lines:
-                line.dispatch_id = made.id
+                line.dispatch_id = dispatch.id
         self.session.flush()
         if mailed:
             self.register(mailed, clock.today(), "med e-post")
             sentence = (
-                f"skickade protokollsutdrag, {self.extract.paragraphs}, till {_names(mailed)}"
+                f"skickade protokollsutdrag, {self.extract.paragraphs}, till {_join_names(mailed)}"
             )
-            _note(self.session, self.actor, self.meeting, "sent", sentence)
-        return Outcome(counts[Way.MAIL], counts[Way.LETTER])
+            _record_audit(self.session, self.actor, self.meeting, "sent", sentence)
+        return Outcome(counts[DeliveryMethod.MAIL], counts[DeliveryMethod.LETTER])
 
-    def _dispatch(self, mail: Letter, way: Way, address: str, name: str) -> Dispatch:
-        made = Dispatch(
+    def _create_dispatch(
+        self, mail: Letter, way: DeliveryMethod, address: str, name: str
+    ) -> Dispatch:
+        dispatch = Dispatch(
             extract_id=self.extract.id,
             way=way,
             recipient=name,
             address=address,
-            outbox_message_id=self.queue(mail, address) if way is Way.MAIL else None,
+            outbox_message_id=self.queue(mail, address) if way is DeliveryMethod.MAIL else None,
             made_at=clock.now(),
             made_by=self.actor.name if self.actor else audit_log.SYSTEM_NAME,
         )
-        self.session.add(made)
+        self.session.add(dispatch)
         self.session.flush()
-        return made
+        return dispatch
 
     def queue(self, mail: Letter, address: str) -> int:
         """Put a mail with the extract attached in the outbox, and return its id."""
-        made = outbox.queue_mail(
+        message = outbox.queue_mail(
             self.session,
             recipient=address,
             heading=mail.heading,
@@ -285,28 +307,30 @@ class _Sending:
             attachments=[outbox.to_attachment(self.extract.file_version)],
         )
         self.session.flush()
-        return made.id
+        return message.id
 
     def register(self, lines: Iterable[DispatchRecipient], dated: date, how: str) -> None:
         """Register the extract as outgoing on the case of every § it was sent about (rule O1)."""
         by_case: dict[int, list[DispatchRecipient]] = {}
         for line in lines:
             by_case.setdefault(line.paragraph.case_id or self.meeting.case_id, []).append(line)
-        for case_id, own in by_case.items():
+        for case_id, case_lines in by_case.items():
             register.register_record(
                 self.session,
                 actor=self.actor,
                 case_id=case_id,
                 direction=RecordDirection.OUT,
                 dated=dated,
-                counterpart=_names(own),
+                counterpart=_join_names(case_lines),
                 content=f"Protokollsutdrag {self.extract.paragraphs}, expedierat {how}",
                 is_public=True,
                 file_version_ids=[self.extract.file_version_id],
             )
 
 
-def send_again(session: Session, *, actor: Actor | None, meeting_id: int, dispatch_id: int) -> None:
+def resend_extract(
+    session: Session, *, actor: Actor | None, meeting_id: int, dispatch_id: int
+) -> None:
     """Send the same extract once more to the same address.
 
     An e-mail that was never sent is retried at once.
@@ -316,24 +340,34 @@ def send_again(session: Session, *, actor: Actor | None, meeting_id: int, dispat
         NotFound: when the sending is not about this meeting.
     """
     agenda_queries.lock_meeting(session, meeting_id)
-    found = queries.dispatch(session, meeting_id=meeting_id, dispatch_id=dispatch_id)
-    message = found.message
+    dispatch = queries.get_dispatch(session, meeting_id=meeting_id, dispatch_id=dispatch_id)
+    message = dispatch.message
     if message is None:
         raise DomainError("dispatch.is_letter")
     meeting = agenda_queries.get_meeting(session, meeting_id)
     if message.sent_at:
-        sending = _Sending(session, actor, meeting, found.extract)
+        sending = _Sending(session, actor, meeting, dispatch.extract)
         mail = Letter(message.heading, message.body)
-        found.outbox_message_id = sending.queue(mail, message.recipient)
-        sending.register(_lines_of(session, meeting, found), clock.today(), "med e-post igen")
+        dispatch.outbox_message_id = sending.queue(mail, message.recipient)
+        sending.register(
+            _list_dispatch_recipients(session, meeting, dispatch), clock.today(), "med e-post igen"
+        )
     else:
         outbox.resend(message)
-    sentence = f"skickade protokollsutdrag, {found.extract.paragraphs}, igen till {found.recipient}"
-    _note(session, actor, meeting, "sent_again", sentence)
+    sentence = (
+        f"skickade protokollsutdrag, {dispatch.extract.paragraphs}, igen till {dispatch.recipient}"
+    )
+    _record_audit(session, actor, meeting, "sent_again", sentence)
 
 
-def _lines_of(session: Session, meeting: Meeting, sent: Dispatch) -> list[DispatchRecipient]:
-    return [one for one in queries.recipients(session, meeting.id) if one.dispatch_id == sent.id]
+def _list_dispatch_recipients(
+    session: Session, meeting: Meeting, dispatch: Dispatch
+) -> list[DispatchRecipient]:
+    return [
+        recipient
+        for recipient in queries.list_recipients(session, meeting.id)
+        if recipient.dispatch_id == dispatch.id
+    ]
 
 
 def register_posted(
@@ -347,28 +381,31 @@ def register_posted(
         NotFound: when the sending is not about this meeting.
     """
     agenda_queries.lock_meeting(session, meeting_id)
-    found = queries.dispatch(session, meeting_id=meeting_id, dispatch_id=dispatch_id)
-    if found.way is not Way.LETTER:
+    dispatch = queries.get_dispatch(session, meeting_id=meeting_id, dispatch_id=dispatch_id)
+    if dispatch.way is not DeliveryMethod.LETTER:
         raise DomainError("dispatch.not_letter")
-    if found.posted_on is not None:
+    if dispatch.posted_on is not None:
         raise DomainError("dispatch.already_posted")
-    made_on = clock.local_date(found.extract.made_at)
+    made_on = clock.local_date(dispatch.extract.made_at)
     if posted_on > clock.today():
         raise DomainError("dispatch.posted_in_future", field="posted_on")
     if posted_on < made_on:
         raise DomainError("dispatch.posted_too_early", field="posted_on", day=made_on.isoformat())
-    found.posted_on = posted_on
+    dispatch.posted_on = posted_on
     session.flush()
     meeting = agenda_queries.get_meeting(session, meeting_id)
-    lines = _lines_of(session, meeting, found)
-    _Sending(session, actor, meeting, found.extract).register(lines, posted_on, "som brev")
+    lines = _list_dispatch_recipients(session, meeting, dispatch)
+    _Sending(session, actor, meeting, dispatch.extract).register(lines, posted_on, "som brev")
     sentence = (
-        f"registrerade att utdraget av {found.extract.paragraphs} till {found.recipient} postades"
+        f"registrerade att utdraget av {dispatch.extract.paragraphs} till "
+        f"{dispatch.recipient} postades"
     )
-    _note(session, actor, meeting, "posted", f"{sentence} {posted_on.isoformat()}")
+    _record_audit(session, actor, meeting, "posted", f"{sentence} {posted_on.isoformat()}")
 
 
-def reopen(session: Session, *, actor: Actor | None, meeting_id: int, recipient_id: int) -> int:
+def reopen_recipient(
+    session: Session, *, actor: Actor | None, meeting_id: int, recipient_id: int
+) -> int:
     """Reopen a recipient so that the extract can be sent again; return the § number.
 
     What was sent before stays as it was.
@@ -377,12 +414,14 @@ def reopen(session: Session, *, actor: Actor | None, meeting_id: int, recipient_
         NotFound: when the recipient is not this meeting's.
     """
     agenda_queries.lock_meeting(session, meeting_id)
-    found = queries.recipient(session, meeting_id=meeting_id, recipient_id=recipient_id)
-    if found.dispatch and found.dispatch.message:
-        outbox.dismiss(found.dispatch.message)
-    found.dispatch_id, found.not_needed = None, ""
+    recipient = queries.get_recipient(session, meeting_id=meeting_id, recipient_id=recipient_id)
+    if recipient.dispatch and recipient.dispatch.message:
+        outbox.dismiss(recipient.dispatch.message)
+    recipient.dispatch_id, recipient.not_needed = None, ""
     session.flush()
-    number = found.paragraph.number or 0
+    number = recipient.paragraph.number or 0
     meeting = agenda_queries.get_meeting(session, meeting_id)
-    _note(session, actor, meeting, "reopened", f"öppnade {found.name} vid {found.label} igen")
+    _record_audit(
+        session, actor, meeting, "reopened", f"öppnade {recipient.name} vid {recipient.label} igen"
+    )
     return number

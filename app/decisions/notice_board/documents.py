@@ -5,7 +5,7 @@ from datetime import date, timedelta
 from typing import Any
 
 from app.association.organisation.domain import Charter
-from app.decisions.notice_board.domain import LAST_DAY_PENDING, Pause, Shown, duration
+from app.decisions.notice_board.domain import LAST_DAY_PENDING, Pause, Shown, format_duration
 from app.decisions.notice_board.models import Posting
 from app.kernel.database.audit_log import SYSTEM_NAME
 from app.kernel.text.swedish import format_datetime, format_day
@@ -19,7 +19,7 @@ _UNREACHABLE = (
 )
 
 
-def proof_context(
+def build_proof_context(
     posting: Posting,
     minutes: AttestedMinutes,
     *,
@@ -34,10 +34,10 @@ def proof_context(
     ``address`` is where a digital board is read, ``signed_by`` a name and what the person is.
     """
     return {
-        **_about(posting, minutes, "Bevis om anslag", address, signed_by),
+        **_build_common_context(posting, minutes, "Bevis om anslag", address, signed_by),
         "datum": posting.posted_on.isoformat(),
-        "overklagande_sista_dag": _appeal_day(appeal_until),
-        "inledning": _introduction(posting, minutes),
+        "overklagande_sista_dag": _format_appeal_day(appeal_until),
+        "inledning": _describe_attestation(posting, minutes),
         "justerare": "; ".join(minutes.signers),
         "anslaget_tas_ned": posting.take_down_on.isoformat(),
         "avbrott": "Ett tidigare anslag visades inte hela tiden och har ersatts av detta."
@@ -47,7 +47,7 @@ def proof_context(
     }
 
 
-def _about(
+def _build_common_context(
     posting: Posting, minutes: AttestedMinutes, heading: str, address: str, signed: tuple[str, str]
 ) -> Context:
     """Build the context that both kinds of proof share."""
@@ -70,11 +70,11 @@ def _about(
     }
 
 
-def _appeal_day(day: date | None) -> str:
+def _format_appeal_day(day: date | None) -> str:
     return day.isoformat() if day else LAST_DAY_PENDING
 
 
-def _introduction(posting: Posting, minutes: AttestedMinutes) -> str:
+def _describe_attestation(posting: Posting, minutes: AttestedMinutes) -> str:
     member = posting.notice_board.member_organisation
     where = f"anslagstavlan hos {member.name}" if member else "förbundets anslagstavla"
     announcement = (
@@ -88,7 +88,7 @@ def _introduction(posting: Posting, minutes: AttestedMinutes) -> str:
     )
 
 
-def closing_context(
+def build_closing_context(
     posting: Posting,
     minutes: AttestedMinutes,
     *,
@@ -97,7 +97,7 @@ def closing_context(
     address: str,
     signed_by: tuple[str, str],
     appeal_until: date | None,
-    shown: Shown | None,
+    display: Shown | None,
     tolerance: timedelta,
     vouched: Sequence[str] = (),
 ) -> Context:
@@ -107,29 +107,29 @@ def closing_context(
     ``tolerance`` does not break the period. ``vouched`` are sentences about longer pauses that
     somebody has vouched for.
     """
-    whole = posting.broken_at is None
+    is_unbroken = posting.broken_at is None
     return {
-        **_about(posting, minutes, "Bevis om anslagstid", address, signed_by),
+        **_build_common_context(posting, minutes, "Bevis om anslagstid", address, signed_by),
         "datum": down_on.isoformat(),
-        "overklagande_sista_dag": _appeal_day(appeal_until),
-        "slutsats": _conclusion(posting, down_on, appeal_until),
+        "overklagande_sista_dag": _format_appeal_day(appeal_until),
+        "slutsats": _describe_display_period(posting, down_on, appeal_until),
         "avbrott": ""
-        if whole
+        if is_unbroken
         else "Överklagandetiden räknas från det nya anslaget, som har ett eget bevis.",
-        "uppsatt_av": _by(posting.posted_by),
+        "uppsatt_av": _describe_actor(posting.posted_by),
         "anslaget_togs_ned": down_on.isoformat(),
-        "nedtaget_av": _by(down_by),
-        "visning": [*_how(posting, shown, tolerance), *vouched],
-        "uppehall": [_pause(one) for one in shown.notable] if shown else [],
+        "nedtaget_av": _describe_actor(down_by),
+        "visning": [*_describe_evidence(posting, display, tolerance), *vouched],
+        "uppehall": [_format_pause(pause) for pause in display.notable] if display else [],
     }
 
 
-def _by(name: str) -> str:
+def _describe_actor(name: str) -> str:
     """Return who did it: a person, or the system by itself."""
     return "Automatiskt, av ärendehanteringssystemet Klubba" if name == SYSTEM_NAME else name
 
 
-def _conclusion(posting: Posting, down_on: date, appeal_until: date | None) -> str:
+def _describe_display_period(posting: Posting, down_on: date, appeal_until: date | None) -> str:
     first, last = format_day(posting.posted_on), format_day(posting.last_day)
     if posting.broken_at is not None:
         return (
@@ -144,12 +144,14 @@ def _conclusion(posting: Posting, down_on: date, appeal_until: date | None) -> s
     return f"{span}."
 
 
-def _how(posting: Posting, shown: Shown | None, tolerance: timedelta) -> Iterator[str]:
+def _describe_evidence(
+    posting: Posting, display: Shown | None, tolerance: timedelta
+) -> Iterator[str]:
     """Yield Swedish sentences on how it is known that the notice was displayed."""
     if not posting.reachable:
         yield "Anslaget har inte bevakats."
         return
-    if shown is None:
+    if display is None:
         member = posting.notice_board.member_organisation
         yield (
             f"Anslagstavlan sköts av {member.name}. Förbundets kansli har registrerat när anslaget "
@@ -165,13 +167,13 @@ def _how(posting: Posting, shown: Shown | None, tolerance: timedelta) -> Iterato
         "Klubba kontrollerade ungefär var femte minut att anslagstavlans publika sida gick att "
         "läsa och att anslaget fanns där."
     )
-    yield shown.sentence
-    yield f"Ett uppehåll på högst {duration(tolerance)} bryter inte överklagandetiden."
+    yield display.sentence
+    yield f"Ett uppehåll på högst {format_duration(tolerance)} bryter inte överklagandetiden."
 
 
-def _pause(pause: Pause) -> dict[str, str]:
+def _format_pause(pause: Pause) -> dict[str, str]:
     return {
         "fran": format_datetime(pause.begins),
         "till": format_datetime(pause.ends),
-        "langd": duration(pause.length),
+        "langd": format_duration(pause.length),
     }

@@ -11,7 +11,7 @@ from app.kernel.text.swedish import format_datetime, format_day
 BOARD_PATH = "/anslagstavla"
 APPEAL_DAYS = 21
 POSTING_DAYS = 2
-NOTABLE = timedelta(minutes=15)  # pauses at least this long are listed individually
+NOTABLE_PAUSE = timedelta(minutes=15)  # pauses at least this long are listed individually
 
 SENTENCES = {
     "posting.before_attestation": (
@@ -126,7 +126,7 @@ class Shown:
     @property
     def notable(self) -> list[Pause]:
         """The pauses long enough to be listed individually."""
-        return [one for one in self.pauses if one.length >= NOTABLE]
+        return [pause for pause in self.pauses if pause.length >= NOTABLE_PAUSE]
 
     @property
     def sentence(self) -> str:
@@ -134,11 +134,11 @@ class Shown:
         days = "dag" if self.days_seen == 1 else "dagar"
         return (
             f"Visad {self.days_seen} {days} av {self.days}, längsta uppehåll "
-            f"{duration(self.longest)}."
+            f"{format_duration(self.longest)}."
         )
 
 
-def notice_title(body_name: str, meeting_on: date, *, immediate: str = "") -> str:
+def format_notice_title(body_name: str, meeting_on: date, *, immediate: str = "") -> str:
     """Return "Styrelsens protokoll den 18 november 2016 är justerat".
 
     ``immediate`` is the § of one attested at once: "§ 62 i styrelsens protokoll den … är omedelbart
@@ -159,13 +159,13 @@ def last_day_to_appeal(posted_on: date) -> date:
     return days.working_day_on_or_after(posted_on + timedelta(days=APPEAL_DAYS))
 
 
-def period(posted_on: date) -> Period:
+def compute_period(posted_on: date) -> Period:
     """Return the days of a notice that is put up on a day; taken down the day after (K20)."""
     last_day = last_day_to_appeal(posted_on)
     return Period(posted_on, last_day, last_day + timedelta(days=1))
 
 
-def appeal_period(
+def compute_appeal_period(
     notices: Iterable[NoticeFacts], *, by_members: bool, awaits_member: bool, today: date
 ) -> AppealPeriod:
     """Return until when minutes can be appealed, from all their notices (rules F7, K20).
@@ -183,12 +183,12 @@ def appeal_period(
     return AppealPeriod(last_days[-1] if complete else None, restarts, by_members)
 
 
-def by_hand_on(take_down_on: date) -> date:
+def compute_manual_take_down_day(take_down_on: date) -> date:
     """Return when somebody takes a notice down by hand: the first working day from that day on."""
     return days.working_day_on_or_after(take_down_on)
 
 
-def post_by(attested_on: date) -> date:
+def compute_posting_deadline(attested_on: date) -> date:
     """Return the last day for putting the notice up (rule K19, KL 6:35 and lagen 1930:173).
 
     The second day after, moved past days off.
@@ -196,7 +196,7 @@ def post_by(attested_on: date) -> date:
     return days.working_day_on_or_after(attested_on + timedelta(days=POSTING_DAYS))
 
 
-def midnight(day: date) -> datetime:
+def start_of_day(day: date) -> datetime:
     """Return the moment when a Swedish day begins.
 
     As UTC: between two Swedish moments Python would count clock faces, an hour off in summer.
@@ -204,29 +204,29 @@ def midnight(day: date) -> datetime:
     return datetime.combine(day, time.min, clock.STOCKHOLM).astimezone(UTC)
 
 
-def shown(spans: Iterable[Span], *, posted_at: datetime, until: datetime) -> Shown:
+def compute_display_record(spans: Iterable[Span], *, posted_at: datetime, until: datetime) -> Shown:
     """Compute how a notice was displayed from its posting until a moment (rule K20).
 
     ``spans`` are when the board was seen, in order of time. A pause inside a span counts as long as
     the span's longest, even if it was before the posting, so that pauses are never understated.
     """
-    seen = _within(spans, posted_at, until)
-    pauses = tuple(_pauses(seen, posted_at, until))
-    days = list(_days(posted_at, until))
-    lengths = [pause.length for pause in pauses] + [span.longest_pause for span in seen]
+    relevant_spans = _filter_spans(spans, posted_at, until)
+    pauses = tuple(_iter_pauses(relevant_spans, posted_at, until))
+    days = list(_iter_local_days(posted_at, until))
+    lengths = [pause.length for pause in pauses] + [span.longest_pause for span in relevant_spans]
     return Shown(
         days=len(days),
-        days_seen=sum(any(_meets(span, *day) for span in seen) for day in days),
+        days_seen=sum(any(_overlaps(span, *day) for span in relevant_spans) for day in days),
         longest=max(lengths, default=timedelta(0)),
         pauses=pauses,
     )
 
 
-def _within(spans: Iterable[Span], posted_at: datetime, until: datetime) -> list[Span]:
-    return [one for one in spans if one.last_seen_at >= posted_at and one.first_seen_at < until]
+def _filter_spans(spans: Iterable[Span], posted_at: datetime, until: datetime) -> list[Span]:
+    return [span for span in spans if span.last_seen_at >= posted_at and span.first_seen_at < until]
 
 
-def _pauses(spans: Iterable[Span], posted_at: datetime, until: datetime) -> Iterator[Pause]:
+def _iter_pauses(spans: Iterable[Span], posted_at: datetime, until: datetime) -> Iterator[Pause]:
     last = posted_at
     for span in spans:
         if span.first_seen_at > last:
@@ -236,43 +236,44 @@ def _pauses(spans: Iterable[Span], posted_at: datetime, until: datetime) -> Iter
         yield Pause(last, until)
 
 
-def _days(posted_at: datetime, until: datetime) -> Iterator[tuple[datetime, datetime]]:
+def _iter_local_days(posted_at: datetime, until: datetime) -> Iterator[tuple[datetime, datetime]]:
     """Return the parts of Swedish days between two moments."""
     begins = posted_at
     while begins < until:
-        ends = midnight(clock.local_date(begins) + timedelta(days=1))
+        ends = start_of_day(clock.local_date(begins) + timedelta(days=1))
         yield begins, min(ends, until)
         begins = ends
 
 
-def _meets(span: Span, begins: datetime, ends: datetime) -> bool:
+def _overlaps(span: Span, begins: datetime, ends: datetime) -> bool:
     return span.first_seen_at < ends and span.last_seen_at >= begins
 
 
-def duration(length: timedelta) -> str:
+def format_duration(length: timedelta) -> str:
     """Return "under en minut", "4 minuter", "3 timmar 20 minuter" or "2 dygn 3 timmar"."""
     minutes = int(length.total_seconds()) // 60
     days, hours, minutes = minutes // 1440, minutes // 60 % 24, minutes % 60
     parts = [
         f"{days} dygn" if days else "",
-        _counted(hours, "timme", "timmar"),
-        _counted(minutes, "minut", "minuter") if not days else "",
+        _format_count(hours, "timme", "timmar"),
+        _format_count(minutes, "minut", "minuter") if not days else "",
     ]
     return " ".join(filter(None, parts)) or "under en minut"
 
 
-def between(pauses: Iterable[Pause]) -> str:
+def describe_pauses(pauses: Iterable[Pause]) -> str:
     """Return "mellan 2016-12-01 kl. 02.00 och 2016-12-02 kl. 05.20", and so on for each."""
     return " samt ".join(
-        f"mellan {format_datetime(one.begins)} och {format_datetime(one.ends)}" for one in pauses
+        f"mellan {format_datetime(pause.begins)} och {format_datetime(pause.ends)}"
+        for pause in pauses
     )
 
 
-def _counted(number: int, one: str, many: str) -> str:
-    return f"{number} {one if number == 1 else many}" if number else ""
+def _format_count(number: int, singular: str, plural: str) -> str:
+    return f"{number} {singular if number == 1 else plural}" if number else ""
 
 
-def unseen(
+def find_display_gaps(
     spans: Iterable[Span],
     vouched: Iterable[Pause] = (),
     *,
@@ -285,7 +286,7 @@ def unseen(
     ``spans`` are when the board was seen, ``vouched`` when somebody vouches for it; ``until`` is
     now, or the moment when the notice comes down.
     """
-    known = [*spans, *(Span(one.begins, one.ends) for one in vouched)]
-    known.sort(key=lambda span: span.first_seen_at)
-    pauses = _pauses(_within(known, posted_at, until), posted_at, until)
+    covered = [*spans, *(Span(pause.begins, pause.ends) for pause in vouched)]
+    covered.sort(key=lambda span: span.first_seen_at)
+    pauses = _iter_pauses(_filter_spans(covered, posted_at, until), posted_at, until)
     return tuple(pause for pause in pauses if pause.length > tolerance)

@@ -21,7 +21,9 @@ def format_notice(session: Session, minutes: AttestedMinutes) -> str:
     return render_text(
         "decisions/notice_board/email/_notice.txt",
         minutes=minutes,
-        title=domain.notice_title(minutes.body_name, minutes.meeting_on, immediate=immediate),
+        title=domain.format_notice_title(
+            minutes.body_name, minutes.meeting_on, immediate=immediate
+        ),
         how_to_appeal=organisation.get_charter(session).how_to_appeal,
     )
 
@@ -35,7 +37,7 @@ def queue_request(
         association=association,
         board=board_name,
         due_on=due,
-        take_down_on=domain.period(due).take_down_on,
+        take_down_on=domain.compute_period(due).take_down_on,
         notice=format_notice(session, minutes),
         link=absolute_url(domain.BOARD_PATH) if has_public_address() else "",
     )

@@ -16,7 +16,7 @@ from app.association.organisation.domain import BodyKind
 from app.association.organisation.models import Body, MemberOrganisation, NoticeBoard
 from app.association.organisation.queries import has_board_duty
 from app.decisions.notice_board import domain
-from app.decisions.notice_board.domain import AppealPeriod, Span, notice_title
+from app.decisions.notice_board.domain import AppealPeriod, Span, format_notice_title
 from app.decisions.notice_board.models import BoardWatch, Posting, RequiredNotice
 from app.documents.files.models import FileVersion
 from app.kernel.core import clock
@@ -85,7 +85,7 @@ class NoticeRow(NamedTuple):
     def title(self) -> str:
         """Return what the notice is called."""
         immediate = self.paragraphs if self.immediate else ""
-        return notice_title(self.body_name, self.meeting_on, immediate=immediate)
+        return format_notice_title(self.body_name, self.meeting_on, immediate=immediate)
 
 
 class AppealRow(NamedTuple):
@@ -96,7 +96,7 @@ class AppealRow(NamedTuple):
     period: AppealPeriod
 
 
-class Vouched(NamedTuple):
+class VouchedPeriod(NamedTuple):
     """An unmonitored period for which somebody vouches that the board was displayed (K20)."""
 
     begins: datetime
@@ -106,7 +106,7 @@ class Vouched(NamedTuple):
 
 
 @prepared
-def _up(*, today: date) -> Statement:
+def _select_active_notices(*, today: date) -> Statement:
     """Ask for the digital notices that are up (rule K20).
 
     A whole one is shown until midnight after its last day, whatever a worker whose clock is wrong
@@ -114,7 +114,7 @@ def _up(*, today: date) -> Statement:
     minutes, since the appeal period depends on them all.
     """
     sibling = aliased(Posting)
-    still = or_(
+    is_up = or_(
         and_(Posting.broken_at.is_(None), Posting.take_down_on > today),
         and_(Posting.broken_at.is_not(None), Posting.taken_down_at.is_(None)),
     )
@@ -130,63 +130,70 @@ def _up(*, today: date) -> Statement:
             Posting.take_down_on,
             Posting.kept_at,
             # The public is told only what a person has confirmed.
-            case((_marked_by_machine(), None), else_=Posting.broken_at).label("broken_at"),
+            case((_is_auto_marked_broken(), None), else_=Posting.broken_at).label("broken_at"),
             Posting.posted_at,
             MinutesVersion.paragraph_id.is_not(None).label("immediate"),
             FileVersion.data["sammantradesdatum"].as_string().label("dates"),
             Posting.reachable,
-            *_appeal_columns(sibling),
+            *_build_appeal_columns(sibling),
         )
         .join(NoticeBoard, NoticeBoard.id == Posting.notice_board_id)
         .join(MinutesVersion, MinutesVersion.id == Posting.minutes_version_id)
         .join(FileVersion, FileVersion.id == MinutesVersion.file_version_id)
         .join(sibling, sibling.minutes_version_id == MinutesVersion.id)
-        .where(NoticeBoard.digital.is_(True), still)
+        .where(NoticeBoard.digital.is_(True), is_up)
         .order_by(Posting.posted_on.desc(), Posting.id.desc())
     )
 
 
-def _marked_by_machine(posting: type[Posting] = Posting) -> ColumnElement[bool]:
+def _is_auto_marked_broken(posting: type[Posting] = Posting) -> ColumnElement[bool]:
     """Build the SQL condition that release 1 automatically marked a notice as broken."""
-    told = select(AuditEntry.id).where(
+    log_entries = select(AuditEntry.id).where(
         AuditEntry.subject_type == Meeting.__tablename__,
         AuditEntry.subject_id == MinutesVersion.meeting_id,
         AuditEntry.action == "publication.broken",
         AuditEntry.user_id.is_(None),
         AuditEntry.details["posting"].as_integer() == posting.id,
     )
-    return and_(posting.broken_at.is_not(None), told.exists())
+    return and_(posting.broken_at.is_not(None), log_entries.exists())
 
 
-def marked_by_machine(session: Session, postings: Sequence[int]) -> set[int]:
+def filter_auto_marked_broken(session: Session, posting_ids: Sequence[int]) -> set[int]:
     """Return those posting ids that the program automatically marked as broken."""
-    found = select(Posting.id).join(Posting.minutes_version)
-    return set(session.scalars(found.where(Posting.id.in_(postings), _marked_by_machine())))
+    statement = select(Posting.id).join(Posting.minutes_version)
+    return set(
+        session.scalars(statement.where(Posting.id.in_(posting_ids), _is_auto_marked_broken()))
+    )
 
 
-def notices(session: Session, today: date) -> list[NoticeRow]:
+def list_public_notices(session: Session, today: date) -> list[NoticeRow]:
     """Return the notices of attested minutes on the public board, the newest first.
 
     Identical notices on two digital boards count as one.
     """
-    rows = _notices_up(session, today)
-    alike = {(x.body_name, x.meeting_on, x.paragraphs, x.posted_on, x.broken_at): x for x in rows}
-    return list(alike.values())
+    rows = _list_active_notices(session, today)
+    unique_rows = {
+        (row.body_name, row.meeting_on, row.paragraphs, row.posted_on, row.broken_at): row
+        for row in rows
+    }
+    return list(unique_rows.values())
 
 
-def _notices_up(session: Session, today: date) -> list[NoticeRow]:
+def _list_active_notices(session: Session, today: date) -> list[NoticeRow]:
     notices = []
-    for _, group in groupby(db.fetch_rows(session, _up(today=today)), attrgetter("id")):
+    for _, group in groupby(
+        db.fetch_rows(session, _select_active_notices(today=today)), attrgetter("id")
+    ):
         rows = list(group)
-        row, period = rows[0], _period(rows, public=True)
+        row, period = rows[0], _compute_period(rows, public=True)
         appeal_until = period.day_on_notice(row.last_day, reachable=row.reachable)
         notices.append(db.from_row(NoticeRow, row, appeal_until=appeal_until))
     return notices
 
 
-def notice(session: Session, posting_id: int, today: date) -> NoticeRow | None:
+def find_public_notice(session: Session, posting_id: int, today: date) -> NoticeRow | None:
     """Return one notice on the public board, None when it has come down; raises NotFound."""
-    for row in _notices_up(session, today):
+    for row in _list_active_notices(session, today):
         if row.id == posting_id:
             return row
     digital = select(Posting.id).join(Posting.notice_board).where(NoticeBoard.digital)
@@ -200,16 +207,19 @@ def has_notices(session: Session, board_id: int) -> bool:
     return session.scalar(posted) is not None
 
 
-def coming_meetings(session: Session, today: date) -> list[MeetingNotice]:
+def list_coming_meetings(session: Session, today: date) -> list[MeetingNotice]:
     """Return the coming meetings of the board whose summons has been sent, also the cancelled."""
-    coming = db.fetch_all(session, MeetingNotice, _coming(today=today))
-    return [one._replace(place=sensitive.mask_personal_numbers(one.place)) for one in coming]
+    meetings = db.fetch_all(session, MeetingNotice, _select_coming_meetings(today=today))
+    return [
+        meeting._replace(place=sensitive.mask_personal_numbers(meeting.place))
+        for meeting in meetings
+    ]
 
 
-def _coming(*, today: date) -> Statement:
-    summoned, told = (
-        select(pick(Summons.sent_at)).where(Summons.meeting_id == Meeting.id).scalar_subquery()
-        for pick in (func.min, func.max)
+def _select_coming_meetings(*, today: date) -> Statement:
+    first_sent, last_sent = (
+        select(aggregate(Summons.sent_at)).where(Summons.meeting_id == Meeting.id).scalar_subquery()
+        for aggregate in (func.min, func.max)
     )
     public = (
         select(FileVersion.data["offentligt"].as_string())
@@ -227,8 +237,8 @@ def _coming(*, today: date) -> Statement:
             Meeting.day.label("held_on"),
             Meeting.starts_at,
             Meeting.place,
-            summoned.label("summoned_at"),
-            told.label("told_at"),
+            first_sent.label("summoned_at"),
+            last_sent.label("told_at"),
             cancelled.label("cancelled"),
             public.is_not(None).label("public"),
         )
@@ -242,7 +252,7 @@ def _coming(*, today: date) -> Statement:
     )
 
 
-def _postings(meeting_id: int) -> Select[Posting]:
+def _select_postings(meeting_id: int) -> Select[Posting]:
     return (
         select(Posting)
         .join(Posting.minutes_version)
@@ -257,41 +267,46 @@ def _postings(meeting_id: int) -> Select[Posting]:
     )
 
 
-def postings_of(session: Session, meeting_id: int) -> Sequence[Posting]:
+def list_meeting_postings(session: Session, meeting_id: int) -> Sequence[Posting]:
     """Return every notice about a meeting's minutes, by board and then as they were posted.
 
     Those about one § attested at once are among them: their ``minutes_version`` says which.
     """
-    return _last_of_each(session.scalars(_postings(meeting_id)))
+    return _drop_superseded(session.scalars(_select_postings(meeting_id)))
 
 
-def postings_with_periods(
+def load_postings_with_periods(
     session: Session, meeting_id: int
 ) -> tuple[Sequence[Posting], dict[int, AppealPeriod]]:
     """Return a meeting's postings and each version's appeal period, in one query."""
-    rows = session.execute(_postings(meeting_id).add_columns(*_appeal_columns(Posting))).all()
+    rows = session.execute(
+        _select_postings(meeting_id).add_columns(*_build_appeal_columns(Posting))
+    ).all()
     by_version = defaultdict(list)
     for row in rows:
         by_version[row.Posting.minutes_version_id].append(row)
-    periods = {key: _period(notices, public=False) for key, notices in by_version.items()}
-    return _last_of_each(row.Posting for row in rows), periods
+    periods = {key: _compute_period(notices, public=False) for key, notices in by_version.items()}
+    return _drop_superseded(row.Posting for row in rows), periods
 
 
-def _last_of_each(postings: Iterable[Posting]) -> list[Posting]:
+def _drop_superseded(postings: Iterable[Posting]) -> list[Posting]:
     """Drop postings that were marked broken and then reinstated by an identical one."""
-    last = {(one.minutes_version_id, one.notice_board_id, one.posted_at): one for one in postings}
-    return list(last.values())
+    latest = {
+        (posting.minutes_version_id, posting.notice_board_id, posting.posted_at): posting
+        for posting in postings
+    }
+    return list(latest.values())
 
 
-def postings_about(
+def list_postings_about(
     session: Session, meeting_id: int, paragraph_id: int | None = None
 ) -> list[Posting]:
     """Return the notices about the whole minutes, or about one § attested at once (rule IMM)."""
-    found = postings_of(session, meeting_id)
-    return [one for one in found if one.minutes_version.paragraph_id == paragraph_id]
+    postings = list_meeting_postings(session, meeting_id)
+    return [posting for posting in postings if posting.minutes_version.paragraph_id == paragraph_id]
 
 
-def _required() -> Select[*tuple[int]]:
+def _select_required_members() -> Select[*tuple[int]]:
     """Select the members that have to announce the version of the enclosing statement.
 
     One whose kind or dates have been corrected since is left out.
@@ -307,7 +322,7 @@ def _required() -> Select[*tuple[int]]:
     )
 
 
-def _awaited() -> Select[*tuple[int]]:
+def _select_awaited_members() -> Select[*tuple[int]]:
     """Select the required members that have no unbroken notice of the version."""
     posting, board = aliased(Posting), aliased(NoticeBoard)
     posted = (
@@ -320,10 +335,10 @@ def _awaited() -> Select[*tuple[int]]:
         )
         .correlate(RequiredNotice)
     )
-    return _required().where(~posted.exists())
+    return _select_required_members().where(~posted.exists())
 
 
-def members_without_board(session: Session, version_id: int) -> list[MemberOrganisation]:
+def list_members_without_board(session: Session, version_id: int) -> list[MemberOrganisation]:
     """Return the members that have yet to announce a version, and have no board (rule F7)."""
     member = aliased(MemberOrganisation)
     board = select(NoticeBoard.id).where(
@@ -333,7 +348,7 @@ def members_without_board(session: Session, version_id: int) -> list[MemberOrgan
     statement = (
         select(member)
         .join(MinutesVersion, MinutesVersion.id == version_id)
-        .where(member.id.in_(_awaited()), ~board.exists())
+        .where(member.id.in_(_select_awaited_members()), ~board.exists())
         .order_by(member.position, member.id)
     )
     return list(session.scalars(statement))
@@ -346,12 +361,12 @@ def is_announced(session: Session, version_id: int) -> bool:
     return bool(session.scalar(select(or_(posted, named))))
 
 
-def _appeal_columns(posting: type[Posting]) -> list[ColumnElement[Any]]:
+def _build_appeal_columns(posting: type[Posting]) -> list[ColumnElement[Any]]:
     """Build the columns of a notice and its version that the appeal period needs."""
-    unconfirmed = and_(posting.taken_down_at.is_(None), _marked_by_machine(posting))
+    unconfirmed = and_(posting.taken_down_at.is_(None), _is_auto_marked_broken(posting))
     return [
-        _required().exists().label("by_members"),
-        _awaited().exists().label("awaits_member"),
+        _select_required_members().exists().label("by_members"),
+        _select_awaited_members().exists().label("awaits_member"),
         posting.last_day.label("notice_last_day"),
         posting.reachable.label("notice_reachable"),
         posting.broken_at.is_not(None).label("notice_broken"),
@@ -360,7 +375,7 @@ def _appeal_columns(posting: type[Posting]) -> list[ColumnElement[Any]]:
     ]
 
 
-def _period(rows: Sequence[Row[*tuple[Any, ...]]], *, public: bool) -> AppealPeriod:
+def _compute_period(rows: Sequence[Row[*tuple[Any, ...]]], *, public: bool) -> AppealPeriod:
     """Return the appeal period from a row for each notice of one version (rule K20).
 
     The ``public`` is told that a notice is broken only when a person has said so.
@@ -374,7 +389,7 @@ def _period(rows: Sequence[Row[*tuple[Any, ...]]], *, public: bool) -> AppealPer
         )
         for row in rows
     ]
-    return domain.appeal_period(
+    return domain.compute_appeal_period(
         notices,
         by_members=any(row.by_members for row in rows),
         awaits_member=any(row.awaits_member for row in rows),
@@ -383,31 +398,31 @@ def _period(rows: Sequence[Row[*tuple[Any, ...]]], *, public: bool) -> AppealPer
 
 
 @cache
-def _appeal_facts() -> Select[*tuple[Any, ...]]:
+def _select_appeal_facts() -> Select[*tuple[Any, ...]]:
     return (
-        select(MinutesVersion.meeting_id, Paragraph.number, *_appeal_columns(Posting))
+        select(MinutesVersion.meeting_id, Paragraph.number, *_build_appeal_columns(Posting))
         .join_from(Posting, MinutesVersion, MinutesVersion.id == Posting.minutes_version_id)
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
         .order_by(MinutesVersion.id, Posting.id)
     )
 
 
-def appeal_period(session: Session, version_id: int) -> AppealPeriod:
+def get_appeal_period(session: Session, version_id: int) -> AppealPeriod:
     """Return the appeal period of one frozen version of the minutes."""
-    rows = session.execute(_appeal_facts().where(MinutesVersion.id == version_id)).all()
-    return _period(rows, public=False)
+    rows = session.execute(_select_appeal_facts().where(MinutesVersion.id == version_id)).all()
+    return _compute_period(rows, public=False)
 
 
-def public_appeal_periods(session: Session, meeting_ids: Collection[int]) -> list[AppealRow]:
+def list_public_appeal_periods(session: Session, meeting_ids: Collection[int]) -> list[AppealRow]:
     """Return until when minutes of meetings, and §§ attested at once, can be appealed."""
-    rows = session.execute(_appeal_facts().where(MinutesVersion.meeting_id.in_(meeting_ids)))
+    rows = session.execute(_select_appeal_facts().where(MinutesVersion.meeting_id.in_(meeting_ids)))
     return [
-        AppealRow(meeting_id, number, _period(list(notices), public=True))
+        AppealRow(meeting_id, number, _compute_period(list(notices), public=True))
         for (meeting_id, number), notices in groupby(rows, attrgetter("meeting_id", "number"))
     ]
 
 
-def attested_versions(session: Session, meeting_id: int) -> list[MinutesVersion]:
+def list_attested_versions(session: Session, meeting_id: int) -> list[MinutesVersion]:
     """List a meeting's fully signed versions, in the order of freezing (rules ATT, IMM).
 
     The whole minutes, and each § attested at once.
@@ -417,7 +432,7 @@ def attested_versions(session: Session, meeting_id: int) -> list[MinutesVersion]
         .where(
             MinutesVersion.meeting_id == meeting_id,
             MinutesVersion.voided_at.is_(None),
-            ~_unsigned().exists(),
+            ~_select_unsigned().exists(),
         )
         .order_by(MinutesVersion.id)
         .options(
@@ -429,39 +444,39 @@ def attested_versions(session: Session, meeting_id: int) -> list[MinutesVersion]
     return list(rows)
 
 
-def _unsigned() -> Select[*tuple[int]]:
+def _select_unsigned() -> Select[*tuple[int]]:
     """Select the signers of a version who have not signed it."""
-    given = select(Attestation.id).where(
+    attestations = select(Attestation.id).where(
         Attestation.minutes_version_id == Signer.minutes_version_id,
         Attestation.person_id == Signer.person_id,
     )
     of_version = Signer.minutes_version_id == MinutesVersion.id
-    return select(Signer.id).where(of_version, ~given.exists())
+    return select(Signer.id).where(of_version, ~attestations.exists())
 
 
-def postings_of_version(session: Session, version_id: int) -> Sequence[Posting]:
+def list_version_postings(session: Session, version_id: int) -> Sequence[Posting]:
     """Return every notice about one frozen version, as they were posted."""
-    found = session.scalars(
+    postings = session.scalars(
         select(Posting)
         .where(Posting.minutes_version_id == version_id)
         .order_by(Posting.id)
         .options(joinedload(Posting.notice_board))
     ).all()
-    return _last_of_each(found)
+    return _drop_superseded(postings)
 
 
-def posting(session: Session, *, meeting_id: int, posting_id: int) -> Posting:
+def get_posting(session: Session, *, meeting_id: int, posting_id: int) -> Posting:
     """Return one notice about this very meeting; raises NotFound."""
-    return db.or_404(session.scalar(_postings(meeting_id).where(Posting.id == posting_id)))
+    return db.or_404(session.scalar(_select_postings(meeting_id).where(Posting.id == posting_id)))
 
 
-def still_up(session: Session) -> Sequence[Posting]:
+def list_active_postings(session: Session) -> Sequence[Posting]:
     """Return every notice that has not been taken down, on all boards, with its meeting."""
-    return session.scalars(_still_up()).all()
+    return session.scalars(_select_active_postings()).all()
 
 
 @cache
-def _still_up() -> Select[Posting]:
+def _select_active_postings() -> Select[Posting]:
     return (
         select(Posting)
         .where(Posting.taken_down_at.is_(None))
@@ -486,9 +501,11 @@ def _lacks_notice(today: date) -> ColumnElement[bool]:
     is_member = select(MemberOrganisation.id).where(
         MemberOrganisation.id == owner_id, has_board_duty(today)
     )
-    names_owner = _required().where(RequiredNotice.member_organisation_id == owner_id)
+    names_owner = _select_required_members().where(
+        RequiredNotice.member_organisation_id == owner_id
+    )
     unannounced = and_(
-        ~_required().exists(),
+        ~_select_required_members().exists(),
         Meeting.state != MeetingState.POSTED,
         Meeting.state != MeetingState.FINAL,
         is_member.correlate(NoticeBoard).exists(),
@@ -500,7 +517,7 @@ def _lacks_notice(today: date) -> ColumnElement[bool]:
     )
 
 
-def missing_boards(
+def list_missing_boards(
     session: Session, meeting_id: int, paragraph_id: int | None = None
 ) -> list[NoticeBoard]:
     """Return the boards that the notice of the minutes, or of one §, is not on yet (rule F7)."""
@@ -519,7 +536,7 @@ def missing_boards(
     return list(session.scalars(statement))
 
 
-def waiting_boards(session: Session, today: date) -> list[WaitingBoard]:
+def list_waiting_boards(session: Session, today: date) -> list[WaitingBoard]:
     """Return the boards in force that attested minutes wait for (rules K19, F7), one statement.
 
     A § attested at once waits from its own last signature, whatever the meeting's state (IMM).
@@ -538,7 +555,7 @@ def _select_waiting_boards(*, today: date) -> Statement:
     immediate = and_(
         MinutesVersion.paragraph_id.is_not(None),
         Meeting.state != MeetingState.FINAL,
-        ~_unsigned().exists(),
+        ~_select_unsigned().exists(),
     )
     versions = (
         select(MinutesVersion.id)
@@ -567,7 +584,7 @@ def _select_waiting_boards(*, today: date) -> Statement:
     )
 
 
-def spans(session: Session, since: datetime) -> list[Span]:
+def list_watch_spans(session: Session, since: datetime) -> list[Span]:
     """Return when the board was seen after a moment, in order of time (rule K20)."""
     rows = db.fetch_rows(session, _select_spans(since=since))
     return [Span(first, last, timedelta(seconds=pause)) for first, last, pause in rows]
@@ -582,11 +599,11 @@ def _select_spans(*, since: datetime) -> Statement:
     )
 
 
-def vouched(session: Session, since: datetime) -> list[Vouched]:
+def list_vouched_periods(session: Session, since: datetime) -> list[VouchedPeriod]:
     """List the periods for which somebody has vouched that the board was shown (rule K20)."""
     rows = db.fetch_rows(session, _select_vouched(since=since))
     return [
-        Vouched(datetime.fromisoformat(begins), datetime.fromisoformat(ends), name, at)
+        VouchedPeriod(datetime.fromisoformat(begins), datetime.fromisoformat(ends), name, at)
         for details, name, at in rows
         for begins, ends in details["pauses"]
     ]
@@ -601,15 +618,15 @@ def _select_vouched(*, since: datetime) -> Statement:
     )
 
 
-def last_change(session: Session) -> datetime | None:
+def find_last_change_time(session: Session) -> datetime | None:
     """Return when anything last changed on the digital boards: up, broken or down."""
     digital = Posting.notice_board_id.in_(select(NoticeBoard.id).where(NoticeBoard.digital))
     moments = (Posting.posted_at, Posting.broken_at, Posting.taken_down_at)
-    row = session.execute(select(*(func.max(one) for one in moments)).where(digital)).one()
-    return max((one for one in row if one is not None), default=None)
+    row = session.execute(select(*(func.max(column) for column in moments)).where(digital)).one()
+    return max((moment for moment in row if moment is not None), default=None)
 
 
-def last_watch(session: Session, at: datetime) -> BoardWatch | None:
+def lock_latest_watch(session: Session, at: datetime) -> BoardWatch | None:
     """Return the newest span that had begun at a moment, locked until the commit.
 
     One from a time that has not been yet, which a clock gone wrong leaves behind, is passed over.
@@ -623,14 +640,14 @@ def last_watch(session: Session, at: datetime) -> BoardWatch | None:
     )
 
 
-def every_posting(session: Session) -> Sequence[Posting]:
+def list_all_postings(session: Session) -> Sequence[Posting]:
     """List every posting with its proof, for verification."""
     return session.scalars(
         select(Posting).order_by(Posting.id).options(joinedload(Posting.proof))
     ).all()
 
 
-def logged_postings(session: Session) -> dict[int, str]:
+def map_logged_postings(session: Session) -> dict[int, str]:
     """Map each posting id to the audit log's sentence about its posting."""
     rows = session.execute(
         select(AuditEntry.details, AuditEntry.sentence).where(

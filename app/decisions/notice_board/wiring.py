@@ -24,16 +24,16 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(public.site)
     app.register_blueprint(public.notices)
     app.register_blueprint(routes.pages)
-    attested.subscribe(services.announce)
-    attested_immediately.subscribe(services.announce)
-    notice_sentence.subscribe(services.announced_sentence)
+    attested.subscribe(services.announce_minutes)
+    attested_immediately.subscribe(services.announce_minutes)
+    notice_sentence.subscribe(services.describe_announcement)
     board_used.subscribe(queries.has_notices)
-    worker.periodic_tasks.subscribe(services.take_down_due)
+    worker.periodic_tasks.subscribe(services.take_down_due_notices)
     worker.periodic_tasks.subscribe(proving.queue_warning_when_unseen)
     public.init_app(app)
     register_renderer("anslagsbevis", proving.render_proof)
-    workspace_panels.subscribe(routes.notice_panel)
-    hooks.tasks.subscribe(routes.notice_tasks)
+    workspace_panels.subscribe(routes.build_notice_panel)
+    hooks.tasks.subscribe(routes.list_notice_tasks)
     audit_chain.verifications.subscribe(services.verify_postings)
     menu.add_item(
         app,
@@ -49,4 +49,6 @@ def init_app(app: Flask) -> None:
 def watch_boards(apps: Sequence[Flask], listening: socket.socket) -> None:
     """Watch the boards of a fleet from this web process, spread through the interval."""
     for index, app in enumerate(apps):
-        public.begin(app, listening, delay=public.EVERY.total_seconds() * index / len(apps))
+        public.start_watcher(
+            app, listening, delay=public.WATCH_INTERVAL.total_seconds() * index / len(apps)
+        )

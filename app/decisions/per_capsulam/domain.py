@@ -133,44 +133,52 @@ class AskingFacts:
     nobody_recused: bool
 
 
-def _turned_on(facts: AskingFacts) -> str | None:
+def _guard_enabled(facts: AskingFacts) -> str | None:
     return None if facts.allowed else "per_capsulam.off"
 
 
-def _complete(facts: AskingFacts) -> str | None:
+def _guard_has_clauses(facts: AskingFacts) -> str | None:
     return None if any(clause.strip() for clause in facts.clauses) else "per_capsulam.no_clauses"
 
 
-def _timely(facts: AskingFacts) -> str | None:
+def _guard_deadline(facts: AskingFacts) -> str | None:
     days = (facts.deadline - facts.today).days
     return None if days >= SHORTEST_DAYS else "per_capsulam.deadline_near"
 
 
-def _quorate(facts: AskingFacts) -> str | None:
+def _guard_quorum(facts: AskingFacts) -> str | None:
     """More than half of the regular seats are filled (rule F13/K11), vacant ones counted."""
     enough = facts.regulars * 2 > max(facts.seats, facts.regulars)
     return None if enough else "per_capsulam.not_quorate"
 
 
-def _chaired(facts: AskingFacts) -> str | None:
+def _guard_has_chair(facts: AskingFacts) -> str | None:
     return None if facts.chaired else "per_capsulam.no_chair"
 
 
-def _reachable(facts: AskingFacts) -> str | None:
+def _guard_reachable(facts: AskingFacts) -> str | None:
     return "per_capsulam.no_login" if facts.unreachable else None
 
 
-def _impartial(facts: AskingFacts) -> str | None:
+def _guard_no_recusal(facts: AskingFacts) -> str | None:
     return None if facts.nobody_recused else "per_capsulam.recusal"
 
 
-_ASK = (_turned_on, _complete, _timely, _quorate, _chaired, _reachable, _impartial)
+_SEND_GUARDS = (
+    _guard_enabled,
+    _guard_has_clauses,
+    _guard_deadline,
+    _guard_quorum,
+    _guard_has_chair,
+    _guard_reachable,
+    _guard_no_recusal,
+)
 S, E = PcState, PcEvent
 per_capsulam_machine: StateMachine[PcState, PcEvent, AskingFacts | None] = StateMachine(
     "per_capsulam",
     PcState.DRAFT,
     [
-        Transition(S.DRAFT, E.SEND, S.ASKED, _ASK),  # type: ignore[arg-type]
+        Transition(S.DRAFT, E.SEND, S.ASKED, _SEND_GUARDS),  # type: ignore[arg-type]
         Transition(S.DRAFT, E.WITHDRAW, S.WITHDRAWN),
         Transition(S.ASKED, E.STOP, S.STOPPED),
         Transition(S.ASKED, E.DECIDE, S.DECIDED),
@@ -202,12 +210,12 @@ def answers_for_place(roles: Iterable[Role], *, called_in: bool) -> bool:
     return any(role in REGULARS or (called_in and role is Role.SUBSTITUTE) for role in roles)
 
 
-def frozen_text(**question: object) -> str:
+def serialize_question(**question: object) -> str:
     """Return the question as the one text that is hashed; the same facts give the same text."""
     return json.dumps(question, ensure_ascii=False, sort_keys=True, separators=(",", ":"))
 
 
-def hash_of(text: str) -> str:
+def hash_question(text: str) -> str:
     """Return the SHA-256 in hex of a frozen question; every answer carries it (rule PC)."""
     return hashlib.sha256(text.encode()).hexdigest()
 
@@ -221,35 +229,35 @@ class Answer:
     leads: bool = False
 
 
-def event_after(answers: Sequence[Answer], voters: int) -> PcEvent | None:
+def derive_event(answers: Sequence[Answer], voter_count: int) -> PcEvent | None:
     """Return the event the answers trigger: one no to the form stops, the last decides."""
     if any(answer.form is not FormAnswer.YES for answer in answers):
         return PcEvent.STOP
-    return PcEvent.DECIDE if len(answers) == voters else None
+    return PcEvent.DECIDE if len(answers) == voter_count else None
 
 
-def carried(answers: Sequence[Answer]) -> bool:
+def is_carried(answers: Sequence[Answer]) -> bool:
     """Say whether the proposal was carried: a simple majority, the chair's vote in a tie (F14)."""
-    for_it = sum(answer.matter is MatterAnswer.YES for answer in answers)
-    against = len(answers) - for_it
-    if for_it == against:
+    in_favour = sum(answer.matter is MatterAnswer.YES for answer in answers)
+    against = len(answers) - in_favour
+    if in_favour == against:
         return any(answer.leads and answer.matter is MatterAnswer.YES for answer in answers)
-    return for_it > against
+    return in_favour > against
 
 
-def series(year: int) -> str:
+def build_counter_name(year: int) -> str:
     """Return the name of the year's number series."""
     return f"per_capsulam:{year}"
 
 
-def label(number: int, year: int) -> str:
+def format_label(number: int, year: int) -> str:
     """Return "Per capsulam 2/2026"."""
     return f"Per capsulam {number}/{year}"
 
 
-def votes_words(answers: Sequence[Answer]) -> str:
+def describe_votes(answers: Sequence[Answer]) -> str:
     """Return "4 ja och 1 nej", with who broke a tie."""
-    for_it = sum(answer.matter is MatterAnswer.YES for answer in answers)
-    against = len(answers) - for_it
-    tie = ". Ordföranden har utslagsröst" if for_it == against else ""
-    return f"{for_it} ja och {against} nej{tie}"
+    in_favour = sum(answer.matter is MatterAnswer.YES for answer in answers)
+    against = len(answers) - in_favour
+    tie = ". Ordföranden har utslagsröst" if in_favour == against else ""
+    return f"{in_favour} ja och {against} nej{tie}"

@@ -55,11 +55,11 @@ class QuestionForm(ClauseForm, forms.InlineConflictForm):
     )
 
     @classmethod
-    def from_question(cls, found: PerCapsulamDecision) -> QuestionForm:
+    def from_question(cls, question: PerCapsulamDecision) -> QuestionForm:
         """Return the form filled with a draft."""
         names = ("heading", "reason", "background", "deadline", "case_id")
-        values: dict[str, Any] = {name: getattr(found, name) for name in names}
-        return cls(data={**values, "clauses": list(found.clauses) or [""], "considered": True})
+        values: dict[str, Any] = {name: getattr(question, name) for name in names}
+        return cls(data={**values, "clauses": list(question.clauses) or [""], "considered": True})
 
     def to_facts(self) -> QuestionFacts:
         """Convert the submitted fields to QuestionFacts."""
@@ -128,5 +128,5 @@ class AnswerForm(ReauthForm):
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The submitted values as arguments for the service."""
-        known = {str(value): value for value in MatterAnswer}
-        return {**self.service_kwargs_except(), "matter": known.get(self.matter.data)}
+        answers_by_value = {str(value): value for value in MatterAnswer}
+        return {**self.service_kwargs_except(), "matter": answers_by_value.get(self.matter.data)}

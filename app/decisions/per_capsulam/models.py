@@ -19,7 +19,7 @@ from app.association.accounts.models import Person
 from app.association.organisation.domain import ROLE_WORDS
 from app.association.organisation.models import Body
 from app.association.register.models import Case
-from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer, PcState, label
+from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer, PcState, format_label
 from app.documents.files.models import FileVersion
 from app.kernel.core.actor import Role
 from app.kernel.database.append_only import append_only, freeze_once_set
@@ -95,19 +95,23 @@ class PerCapsulamDecision(Base):
     @property
     def label(self) -> str:
         """Return "Per capsulam 2/2026", or what the question is before there is a decision."""
-        return label(self.number, self.year) if self.number and self.year else "Fråga per capsulam"
+        return (
+            format_label(self.number, self.year)
+            if self.number and self.year
+            else "Fråga per capsulam"
+        )
 
     @property
     def holders(self) -> list[PerCapsulamVoter]:
         """Return who answers for each place: the last one who was asked for it."""
-        left = {voter.replaces_id for voter in self.voters}
-        return [voter for voter in self.voters if voter.id not in left]
+        replaced_ids = {voter.replaces_id for voter in self.voters}
+        return [voter for voter in self.voters if voter.id not in replaced_ids]
 
     @property
     def counted(self) -> list[PerCapsulamAnswer]:
         """Return the answers of those who hold the places, in the order they came."""
-        holding = {voter.id for voter in self.holders}
-        return [one for one in self.answers if one.voter_id in holding]
+        holder_ids = {voter.id for voter in self.holders}
+        return [answer for answer in self.answers if answer.voter_id in holder_ids]
 
 
 class PerCapsulamPaper(Base):
@@ -152,10 +156,10 @@ class PerCapsulamVoter(Base):
     @property
     def successor_of(self) -> PerCapsulamVoter | None:
         """Return the regular who had the place before, past a substitute in between."""
-        before = self.replaces
-        while before is not None and before.serves:
-            before = before.replaces
-        return before
+        predecessor = self.replaces
+        while predecessor is not None and predecessor.serves:
+            predecessor = predecessor.replaces
+        return predecessor
 
 
 class PerCapsulamAnswer(Base):

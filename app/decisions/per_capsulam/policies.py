@@ -14,10 +14,10 @@ def is_asked(actor: Actor | None, obj: object | None) -> bool:
     """Permission predicate: the actor holds a place on a question that awaits answers."""
     if actor is None or not isinstance(obj, PerCapsulamDecision):
         return actor is not None
-    held = [voter for voter in obj.holders if voter.person_id == actor.person_id]
+    own_places = [voter for voter in obj.holders if voter.person_id == actor.person_id]
     roles = [role for role, body_id in actor.seats if body_id == obj.body_id]
     return obj.state is PcState.ASKED and any(
-        answers_for_place(roles, called_in=voter.serves) for voter in held
+        answers_for_place(roles, called_in=voter.serves) for voter in own_places
     )
 
 

@@ -23,21 +23,23 @@ from app.kernel.core.actor import Role
 from app.kernel.database import db
 
 
-def decision(session: Session, decision_id: int, *, locked: bool = False) -> PerCapsulamDecision:
+def get_question(
+    session: Session, decision_id: int, *, locked: bool = False
+) -> PerCapsulamDecision:
     """Return one question with papers, voters and answers; raises NotFound.
 
     It is ``locked`` to be changed: two answers at once are counted one after the other.
     """
     if locked:
-        own = PerCapsulamDecision.id == decision_id
-        session.execute(select(PerCapsulamDecision.id).where(own).with_for_update())
-    found = session.get(
+        has_id = PerCapsulamDecision.id == decision_id
+        session.execute(select(PerCapsulamDecision.id).where(has_id).with_for_update())
+    question = session.get(
         PerCapsulamDecision, decision_id, options=_eager_options(), populate_existing=locked
     )
-    return db.or_404(found)
+    return db.or_404(question)
 
 
-def decisions(session: Session, *, drafts: bool) -> Sequence[PerCapsulamDecision]:
+def list_questions(session: Session, *, drafts: bool) -> Sequence[PerCapsulamDecision]:
     """Return every question, the latest first; those that are not sent only when asked for."""
     statement = select(PerCapsulamDecision).options(
         joinedload(PerCapsulamDecision.case),
@@ -49,7 +51,7 @@ def decisions(session: Session, *, drafts: bool) -> Sequence[PerCapsulamDecision
     return session.scalars(statement.order_by(PerCapsulamDecision.id.desc())).all()
 
 
-def asked(session: Session) -> Sequence[int]:
+def list_open_question_ids(session: Session) -> Sequence[int]:
     """Return the ids of the questions that wait for answers, the first due first."""
     return session.scalars(
         select(PerCapsulamDecision.id)
@@ -58,7 +60,7 @@ def asked(session: Session) -> Sequence[int]:
     ).all()
 
 
-def unanswered_by(session: Session, person_id: int) -> Sequence[PerCapsulamDecision]:
+def list_unanswered_by(session: Session, person_id: int) -> Sequence[PerCapsulamDecision]:
     """Return the questions that this person was asked and has not answered, the first due first.
 
     Whether the place is still the person's is for ``ANSWER_PER_CAPSULAM`` to say.
@@ -77,7 +79,7 @@ def unanswered_by(session: Session, person_id: int) -> Sequence[PerCapsulamDecis
     ).all()
 
 
-def unfinished(session: Session) -> Sequence[PerCapsulamDecision]:
+def list_unfinished(session: Session) -> Sequence[PerCapsulamDecision]:
     """List the questions that await answers or notification at a meeting, oldest first."""
     return db.execute(session, _select_unfinished()).scalars().all()
 
@@ -94,7 +96,7 @@ def _select_unfinished() -> db.Statement:
     )
 
 
-def of_case(session: Session, case_id: int) -> Sequence[PerCapsulamDecision]:
+def list_for_case(session: Session, case_id: int) -> Sequence[PerCapsulamDecision]:
     """Return the sent questions in a case, the latest first."""
     return session.scalars(
         select(PerCapsulamDecision)
@@ -103,25 +105,25 @@ def of_case(session: Session, case_id: int) -> Sequence[PerCapsulamDecision]:
     ).all()
 
 
-def paper(found: PerCapsulamDecision, paper_id: int) -> PerCapsulamPaper:
+def get_paper(question: PerCapsulamDecision, paper_id: int) -> PerCapsulamPaper:
     """Return one paper of a question; raises NotFound."""
-    return db.or_404(next((one for one in found.papers if one.id == paper_id), None))
+    return db.or_404(next((paper for paper in question.papers if paper.id == paper_id), None))
 
 
-def of_file(session: Session, file_version_id: int) -> PerCapsulamDecision | None:
+def find_by_file_version(session: Session, file_version_id: int) -> PerCapsulamDecision | None:
     """Return the decision whose document a file version is."""
     return session.scalar(
         select(PerCapsulamDecision).where(PerCapsulamDecision.file_version_id == file_version_id)
     )
 
 
-def regulars(session: Session, body_id: int) -> list[SeatRow]:
+def list_regulars(session: Session, body_id: int) -> list[SeatRow]:
     """Return the regulars of a body today, the chair first."""
     seats = organisation_queries.list_seats_on(session, body_id=body_id, day=clock.today())
     return [seat for seat in seats if seat.role in domain.REGULARS]
 
 
-def leader(seats: Iterable[SeatRow]) -> int | None:
+def find_tie_breaker(seats: Iterable[SeatRow]) -> int | None:
     """Return the person id of the chair, or else of the vice chair (rule F14)."""
     by_role = {seat.role: seat.person_id for seat in seats}
     return by_role.get(Role.CHAIR, by_role.get(Role.VICE_CHAIR))
@@ -142,48 +144,58 @@ class Places:
         return not self.vacant and not self.new
 
 
-def places(session: Session, found: PerCapsulamDecision) -> Places:
+def load_places(session: Session, question: PerCapsulamDecision) -> Places:
     """Work out who holds each of a question's places as the board sits today."""
-    sitting = organisation_queries.list_seats_on(session, body_id=found.body_id, day=clock.today())
+    sitting = organisation_queries.list_seats_on(
+        session, body_id=question.body_id, day=clock.today()
+    )
     roles = {seat.person_id: seat.role for seat in sitting}
     seated: list[PerCapsulamVoter] = []
-    left: list[PerCapsulamVoter] = []
-    for voter in found.holders:
-        held = [roles[voter.person_id]] if voter.person_id in roles else []
-        (seated if domain.answers_for_place(held, called_in=voter.serves) else left).append(voter)
-    asked = {voter.person_id for voter in seated}
-    others = [seat for seat in sitting if seat.person_id not in asked]
-    new = _successions([seat for seat in others if seat.role in domain.REGULARS], seated, left)
-    taken = {voter.id for _, voter in new if voter is not None}
+    departed: list[PerCapsulamVoter] = []
+    for voter in question.holders:
+        voter_roles = [roles[voter.person_id]] if voter.person_id in roles else []
+        (
+            seated if domain.answers_for_place(voter_roles, called_in=voter.serves) else departed
+        ).append(voter)
+    seated_ids = {voter.person_id for voter in seated}
+    others = [seat for seat in sitting if seat.person_id not in seated_ids]
+    successions = _pair_successors(
+        [seat for seat in others if seat.role in domain.REGULARS], seated, departed
+    )
+    replaced_ids = {voter.id for _, voter in successions if voter is not None}
     return Places(
-        seated=tuple(voter for voter in seated if voter.id not in taken),
-        vacant=tuple(voter for voter in left if voter.id not in taken),
-        new=tuple(new),
+        seated=tuple(voter for voter in seated if voter.id not in replaced_ids),
+        vacant=tuple(voter for voter in departed if voter.id not in replaced_ids),
+        new=tuple(successions),
         substitutes=tuple(seat for seat in others if seat.role is Role.SUBSTITUTE),
     )
 
 
-def _successions(
-    seats: Sequence[SeatRow], seated: Iterable[PerCapsulamVoter], left: Iterable[PerCapsulamVoter]
+def _pair_successors(
+    seats: Sequence[SeatRow],
+    seated: Iterable[PerCapsulamVoter],
+    departed: Iterable[PerCapsulamVoter],
 ) -> list[tuple[SeatRow, PerCapsulamVoter | None]]:
     """Pair new regulars with the places they take: their own member's first, a substitute's too."""
-    free = [*left, *(voter for voter in seated if voter.serves)]
-    found: dict[int, PerCapsulamVoter | None] = {}
-    for own in (True, False):
+    free = [*departed, *(voter for voter in seated if voter.serves)]
+    predecessors: dict[int, PerCapsulamVoter | None] = {}
+    for same_member_only in (True, False):
         for seat in seats:
-            if found.get(seat.id) is None:
-                fitting = (one for one in free if _of_member(one, seat) or not own)
-                found[seat.id] = next(fitting, None)
-                free = [one for one in free if one is not found[seat.id]]
-    return [(seat, found[seat.id]) for seat in seats]
+            if predecessors.get(seat.id) is None:
+                candidates = (
+                    place for place in free if _is_same_member(place, seat) or not same_member_only
+                )
+                predecessors[seat.id] = next(candidates, None)
+                free = [place for place in free if place is not predecessors[seat.id]]
+    return [(seat, predecessors[seat.id]) for seat in seats]
 
 
-def _of_member(voter: PerCapsulamVoter, seat: SeatRow) -> bool:
-    before = voter.successor_of if voter.serves else voter
-    return before is not None and before.member == seat.member_organisation
+def _is_same_member(voter: PerCapsulamVoter, seat: SeatRow) -> bool:
+    regular = voter.successor_of if voter.serves else voter
+    return regular is not None and regular.member == seat.member_organisation
 
 
-def lacks(session: Session, seat: SeatRow) -> str:
+def find_missing_prerequisite(session: Session, seat: SeatRow) -> str:
     """Name in Swedish what a person lacks to be asked (login or e-mail), or return ""."""
     person = accounts.person(session, seat.person_id)
     if person.login is not accounts.LoginState.ACTIVE:
@@ -191,31 +203,34 @@ def lacks(session: Session, seat: SeatRow) -> str:
     return "" if person.email else "e-postadress"
 
 
-def asking_facts(
-    session: Session, found: PerCapsulamDecision, *, nobody_recused: bool
+def load_asking_facts(
+    session: Session, question: PerCapsulamDecision, *, nobody_recused: bool
 ) -> AskingFacts:
     """Load the facts that are checked before a question is sent."""
     charter = organisation_queries.get_charter(session)
-    seats = regulars(session, found.body_id)
-    lacking = ((seat.name, lacks(session, seat)) for seat in seats)
+    seats = list_regulars(session, question.body_id)
+    lacking = ((seat.name, find_missing_prerequisite(session, seat)) for seat in seats)
     return AskingFacts(
         allowed=charter.per_capsulam,
-        heading=found.heading,
-        clauses=tuple(found.clauses),
-        deadline=found.deadline,
+        heading=question.heading,
+        clauses=tuple(question.clauses),
+        deadline=question.deadline,
         today=clock.today(),
         regulars=len(seats),
         seats=charter.board_seats,
-        chaired=leader(seats) is not None,
-        unreachable=tuple(f"{name} ({what})" for name, what in lacking if what),
+        chaired=find_tie_breaker(seats) is not None,
+        unreachable=tuple(f"{name} ({missing})" for name, missing in lacking if missing),
         nobody_recused=nobody_recused,
     )
 
 
-def answers_of(found: PerCapsulamDecision, *, led_by: int | None = None) -> list[Answer]:
+def list_counted_answers(
+    question: PerCapsulamDecision, *, led_by: int | None = None
+) -> list[Answer]:
     """Return the answers that count as the rules want them, in the order they came."""
     return [
-        Answer(one.form, one.matter, leads=one.voter.person_id == led_by) for one in found.counted
+        Answer(answer.form, answer.matter, leads=answer.voter.person_id == led_by)
+        for answer in question.counted
     ]
 
 

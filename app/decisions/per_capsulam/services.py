@@ -22,7 +22,7 @@ from app.decisions.per_capsulam.domain import (
     MatterAnswer,
     PcEvent,
     PcState,
-    label,
+    format_label,
 )
 from app.documents import kinds
 from app.documents.files import services as files
@@ -37,9 +37,9 @@ from app.kernel.text import cleaning
 from app.kernel.text.swedish import join_words, pluralize
 from app.meetings.minutes.domain.freezing import AttestedMinutes
 
-_note = audit_log.Recorder("per_capsulam")
+_record_audit = audit_log.Recorder("per_capsulam")
 
-_step = audit_log.Transitioner(domain.per_capsulam_machine)
+_transition = audit_log.Transitioner(domain.per_capsulam_machine)
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,7 +55,9 @@ class QuestionFacts:
     case_id: int | None = None
 
 
-def prepare(session: Session, *, actor: Actor, facts: QuestionFacts) -> models.PerCapsulamDecision:
+def create_question(
+    session: Session, *, actor: Actor, facts: QuestionFacts
+) -> models.PerCapsulamDecision:
     """Begin a question, as a draft that only the office sees.
 
     Raises:
@@ -64,44 +66,54 @@ def prepare(session: Session, *, actor: Actor, facts: QuestionFacts) -> models.P
     """
     if not organisation_queries.get_charter(session).per_capsulam:
         raise DomainError("per_capsulam.off")
-    made = models.PerCapsulamDecision(
+    question = models.PerCapsulamDecision(
         body_id=organisation_queries.get_board(session).id,
         created_at=clock.now(),
         created_by=actor.name,
         state=PcState.DRAFT,
     )
-    _fill(session, made, facts)
-    session.add(made)
+    _apply_facts(session, question, facts)
+    session.add(question)
     session.flush()
-    _note(session, actor, made, "prepared", f"förberedde en fråga per capsulam, {made.heading}")
-    return made
+    _record_audit(
+        session,
+        actor,
+        question,
+        "prepared",
+        f"förberedde en fråga per capsulam, {question.heading}",
+    )
+    return question
 
 
-def edit(session: Session, *, actor: Actor, decision_id: int, facts: QuestionFacts) -> None:
+def edit_question(
+    session: Session, *, actor: Actor, decision_id: int, facts: QuestionFacts
+) -> None:
     """Change a draft; raises DomainError when it is sent, or as :func:`prepare`."""
-    found = _draft(session, decision_id)
-    _fill(session, found, facts)
-    _note(session, actor, found, "edited", "ändrade frågan")
+    question = _lock_draft(session, decision_id)
+    _apply_facts(session, question, facts)
+    _record_audit(session, actor, question, "edited", "ändrade frågan")
 
 
-def _fill(session: Session, found: models.PerCapsulamDecision, facts: QuestionFacts) -> None:
+def _apply_facts(
+    session: Session, question: models.PerCapsulamDecision, facts: QuestionFacts
+) -> None:
     domain.check_question(facts.heading, facts.reason, considered=facts.considered)
     if facts.case_id:
-        found.case_id = register.get_case(session, facts.case_id).id
-    found.heading = facts.heading.strip()
-    found.reason = facts.reason.strip()
+        question.case_id = register.get_case(session, facts.case_id).id
+    question.heading = facts.heading.strip()
+    question.reason = facts.reason.strip()
     background = facts.background.strip()
-    if background != found.background:
-        found.background = background
-    found.clauses = list(cleaning.split_att_clauses(facts.clauses))
-    found.deadline = facts.deadline
+    if background != question.background:
+        question.background = background
+    question.clauses = list(cleaning.split_att_clauses(facts.clauses))
+    question.deadline = facts.deadline
 
 
-def _draft(session: Session, decision_id: int) -> models.PerCapsulamDecision:
-    found = queries.decision(session, decision_id, locked=True)
-    if found.state is not PcState.DRAFT:
+def _lock_draft(session: Session, decision_id: int) -> models.PerCapsulamDecision:
+    question = queries.get_question(session, decision_id, locked=True)
+    if question.state is not PcState.DRAFT:
         raise DomainError("per_capsulam.frozen")
-    return found
+    return question
 
 
 def add_paper(
@@ -114,7 +126,7 @@ def add_paper(
     title: str = "",
 ) -> models.PerCapsulamPaper:
     """Add a paper to a draft; raises DomainError when the file is refused or the draft is sent."""
-    found = _draft(session, decision_id)
+    question = _lock_draft(session, decision_id)
     media_type = files.validate_upload(filename, content)
     title = title.strip() or filename.rpartition(".")[0] or filename
     stored = files.store(
@@ -126,34 +138,34 @@ def add_paper(
         media_type=media_type,
         content=content,
     )
-    paper = models.PerCapsulamPaper(decision_id=found.id, file_version_id=stored.id, title=title)
+    paper = models.PerCapsulamPaper(decision_id=question.id, file_version_id=stored.id, title=title)
     session.add(paper)
     session.flush()
-    session.refresh(found, ["papers"])
+    session.refresh(question, ["papers"])
     sentence = f"lade till en handling (fil {stored.id})"
-    _note(session, actor, found, "paper", sentence, file_version_id=stored.id)
+    _record_audit(session, actor, question, "paper", sentence, file_version_id=stored.id)
     return paper
 
 
 def remove_paper(session: Session, *, actor: Actor, decision_id: int, paper_id: int) -> None:
     """Take a paper from a draft. It was never sent, so its file is erased."""
-    found = _draft(session, decision_id)
-    paper = queries.paper(found, paper_id)
+    question = _lock_draft(session, decision_id)
+    paper = queries.get_paper(question, paper_id)
     file_id = paper.file_version_id
     sentence = f"tog bort en handling (fil {file_id})"
-    _note(session, actor, found, "paper", sentence, file_version_id=file_id)
+    _record_audit(session, actor, question, "paper", sentence, file_version_id=file_id)
     session.delete(paper)
     session.flush()
     files.files_detached(session, actor, [file_id])
-    session.refresh(found, ["papers"])
+    session.refresh(question, ["papers"])
 
 
-def lacking(session: Session, found: models.PerCapsulamDecision) -> list[str]:
+def list_blockers(session: Session, question: models.PerCapsulamDecision) -> list[str]:
     """List the reasons that block sending a draft, other than recusal."""
-    return _reasons(queries.asking_facts(session, found, nobody_recused=True))
+    return _list_blocking_reasons(queries.load_asking_facts(session, question, nobody_recused=True))
 
 
-def _reasons(facts: AskingFacts) -> list[str]:
+def _list_blocking_reasons(facts: AskingFacts) -> list[str]:
     """Return what stops a question: codes, and a whole sentence where people are named."""
     names = join_words(facts.unreachable)
     return [
@@ -162,7 +174,9 @@ def _reasons(facts: AskingFacts) -> list[str]:
     ]
 
 
-def send(session: Session, *, actor: Actor, decision_id: int, nobody_recused: bool) -> None:
+def send_question(
+    session: Session, *, actor: Actor, decision_id: int, nobody_recused: bool
+) -> None:
     """Freeze the question with its papers, and ask every regular seated today (rule PC).
 
     A case is opened for it when it has none. Substitutes are not asked; who takes a place later is.
@@ -170,42 +184,42 @@ def send(session: Session, *, actor: Actor, decision_id: int, nobody_recused: bo
     Raises:
         DomainError: ``transition.blocked`` with every reason; ``per_capsulam.frozen``.
     """
-    found = _draft(session, decision_id)
-    facts = queries.asking_facts(session, found, nobody_recused=nobody_recused)
-    if reasons := _reasons(facts):
+    question = _lock_draft(session, decision_id)
+    facts = queries.load_asking_facts(session, question, nobody_recused=nobody_recused)
+    if reasons := _list_blocking_reasons(facts):
         raise DomainError("transition.blocked", reasons=reasons)
-    if found.case_id is None:
-        found.case = register_services.open_case(session, actor=actor, heading=found.heading)
+    if question.case_id is None:
+        question.case = register_services.open_case(session, actor=actor, heading=question.heading)
         session.flush()
-    seats = queries.regulars(session, found.body_id)
-    led_by = queries.leader(seats)
-    session.add_all(_voter_of(found, seat, led_by=led_by) for seat in seats)
+    seats = queries.list_regulars(session, question.body_id)
+    led_by = queries.find_tie_breaker(seats)
+    session.add_all(_build_voter(question, seat, led_by=led_by) for seat in seats)
     session.flush()
-    session.refresh(found, ["voters"])
-    _freeze(session, found)
+    session.refresh(question, ["voters"])
+    _freeze(session, question)
     sentence = f"skickade frågan till {len(seats)} ordinarie ledamöter"
-    _step(session, actor, found, PcEvent.SEND, sentence, facts)
-    for voter in found.voters:
-        notifications.queue_question(session, found, voter)
+    _transition(session, actor, question, PcEvent.SEND, sentence, facts)
+    for voter in question.voters:
+        notifications.queue_question(session, question, voter)
 
 
-def _freeze(session: Session, found: models.PerCapsulamDecision) -> None:
-    found.frozen = domain.frozen_text(
+def _freeze(session: Session, question: models.PerCapsulamDecision) -> None:
+    question.frozen = domain.serialize_question(
         association=organisation.get_association_name(session),
-        body=found.body.name,
-        case_number=found.case.number if found.case else "",
-        heading=found.heading,
-        reason=found.reason,
-        background=found.background,
-        clauses=found.clauses,
-        papers=[(one.title, one.file_version.sha256) for one in found.papers],
-        members=[f"{one.name}, {one.role}" for one in found.voters],
-        deadline=found.deadline.isoformat(),
+        body=question.body.name,
+        case_number=question.case.number if question.case else "",
+        heading=question.heading,
+        reason=question.reason,
+        background=question.background,
+        clauses=question.clauses,
+        papers=[(paper.title, paper.file_version.sha256) for paper in question.papers],
+        members=[f"{voter.name}, {voter.role}" for voter in question.voters],
+        deadline=question.deadline.isoformat(),
     )
-    found.frozen_sha256, found.sent_at = domain.hash_of(found.frozen), clock.now()
+    question.frozen_sha256, question.sent_at = domain.hash_question(question.frozen), clock.now()
 
 
-def withdraw(session: Session, *, actor: Actor, decision_id: int, reason: str) -> None:
+def withdraw_question(session: Session, *, actor: Actor, decision_id: int, reason: str) -> None:
     """Withdraw a question before everybody has answered, and notify the voters.
 
     Raises:
@@ -213,18 +227,18 @@ def withdraw(session: Session, *, actor: Actor, decision_id: int, reason: str) -
     """
     if not reason.strip():
         raise DomainError("per_capsulam.no_withdrawal_reason", field="reason")
-    found = queries.decision(session, decision_id, locked=True)
-    stop = "" if reason.strip().endswith((".", "!", "?")) else "."  # a sentence follows it
-    _end(session, actor, found, PcEvent.WITHDRAW, reason.strip() + stop)
+    question = queries.get_question(session, decision_id, locked=True)
+    full_stop = "" if reason.strip().endswith((".", "!", "?")) else "."  # a sentence follows it
+    _end_without_decision(session, actor, question, PcEvent.WITHDRAW, reason.strip() + full_stop)
 
 
-_BECAUSE = {
+_STOP_REASONS = {
     FormAnswer.NO: "{name} sade nej till formen.",
     FormAnswer.RECUSED: "{name} är jävig, och då går formen inte att använda.",
 }
 
 
-def answer(
+def record_answer(
     session: Session,
     /,
     *,
@@ -233,7 +247,7 @@ def answer(
     form: FormAnswer,
     matter: MatterAnswer | None,
     statement: str = "",
-    **strong: str,
+    **credentials: str,
 ) -> None:
     """Record a voter's answer; one no to the form stops the question, the last decides.
 
@@ -245,16 +259,18 @@ def answer(
             ``per_capsulam.answered``, ``per_capsulam.no_matter`` on ``matter``; what
             :func:`confirm_strongly` raises.
     """
-    found = queries.decision(session, decision_id, locked=True)
-    voter = _voter(session, found, actor)
+    question = queries.get_question(session, decision_id, locked=True)
+    voter = _require_pending_voter(session, question, actor)
     if form is FormAnswer.YES and matter is None:
         raise DomainError("per_capsulam.no_matter", field="matter")
-    sha256 = found.frozen_sha256 or ""
-    wording = f"Jag lämnar mitt svar på fråga {found.id} per capsulam"
-    assurance = confirm_strongly(session, actor=actor, bound_to=sha256, statement=wording, **strong)
+    sha256 = question.frozen_sha256 or ""
+    wording = f"Jag lämnar mitt svar på fråga {question.id} per capsulam"
+    assurance = confirm_strongly(
+        session, actor=actor, bound_to=sha256, statement=wording, **credentials
+    )
     session.add(
         models.PerCapsulamAnswer(
-            decision_id=found.id,
+            decision_id=question.id,
             voter_id=voter.id,
             frozen_sha256=sha256,
             form=form,
@@ -265,89 +281,103 @@ def answer(
         )
     )
     session.flush()
-    session.refresh(found, ["answers"])
-    _note(session, actor, found, "answered", f"svarade: {domain.FORM_WORDS[form].lower()}")
-    event = _outcome(session, found)
+    session.refresh(question, ["answers"])
+    _record_audit(
+        session, actor, question, "answered", f"svarade: {domain.FORM_WORDS[form].lower()}"
+    )
+    event = _derive_event(session, question)
     if event is PcEvent.DECIDE:
-        _decide(session, actor, found)
+        _decide(session, actor, question)
     elif event is PcEvent.STOP:
-        _end(session, actor, found, event, _BECAUSE[form].format(name=voter.name))
+        _end_without_decision(
+            session, actor, question, event, _STOP_REASONS[form].format(name=voter.name)
+        )
 
 
-def _voter(
-    session: Session, found: models.PerCapsulamDecision, actor: Actor
+def _require_pending_voter(
+    session: Session, question: models.PerCapsulamDecision, actor: Actor
 ) -> models.PerCapsulamVoter:
     """Return the actor's voter row; raise unless they hold a place and have not answered."""
-    if found.state is not PcState.ASKED:
+    if question.state is not PcState.ASKED:
         raise DomainError("per_capsulam.not_asked")
-    seated = _follow(session, found).seated
-    voter = next((one for one in seated if one.person_id == actor.person_id), None)
+    seated = _ask_new_holders(session, question).seated
+    voter = next(
+        (candidate for candidate in seated if candidate.person_id == actor.person_id), None
+    )
     if voter is None:
         raise DomainError("per_capsulam.not_a_voter")
-    if any(one.voter_id == voter.id for one in found.answers):
+    if any(answer.voter_id == voter.id for answer in question.answers):
         raise DomainError("per_capsulam.answered")
     return voter
 
 
-_MORNING = 7  # the hour in Sweden before which nobody is reminded
+_EARLIEST_REMINDER_HOUR = 7  # the hour in Sweden before which nobody is reminded
 
 
 def watch_deadlines(session: Session) -> None:
     """Ask successors, send one reminder to non-responders, and lapse overdue questions."""
-    for decision_id in queries.asked(session):
-        _watch(session, decision_id)
+    for decision_id in queries.list_open_question_ids(session):
+        _advance_question(session, decision_id)
 
 
-def _watch(session: Session, decision_id: int) -> None:
-    found = queries.decision(session, decision_id, locked=True)
-    if found.state is not PcState.ASKED:
+def _advance_question(session: Session, decision_id: int) -> None:
+    question = queries.get_question(session, decision_id, locked=True)
+    if question.state is not PcState.ASKED:
         return
-    if _outcome(session, found) is PcEvent.DECIDE:  # who was missing sits in the board again
-        _decide(session, None, found)
-    elif clock.today() > found.deadline:
-        _lapse(session, found)
+    if (
+        _derive_event(session, question) is PcEvent.DECIDE
+    ):  # who was missing sits in the board again
+        _decide(session, None, question)
+    elif clock.today() > question.deadline:
+        _lapse(session, question)
     else:
-        asked_before = {voter.id for voter in found.voters}
-        seated = _follow(session, found).seated
-        if found.reminded_at is None and _is_time(found):
-            _remind(session, found, [voter for voter in seated if voter.id in asked_before])
+        asked_before = {voter.id for voter in question.voters}
+        seated = _ask_new_holders(session, question).seated
+        if question.reminded_at is None and _is_reminder_due(question):
+            _remind(session, question, [voter for voter in seated if voter.id in asked_before])
 
 
-def _is_time(found: models.PerCapsulamDecision) -> bool:
+def _is_reminder_due(question: models.PerCapsulamDecision) -> bool:
     return (
-        clock.today() >= found.deadline - domain.REMIND_BEFORE
-        and clock.local_now().hour >= _MORNING
+        clock.today() >= question.deadline - domain.REMIND_BEFORE
+        and clock.local_now().hour >= _EARLIEST_REMINDER_HOUR
     )
 
 
-def _silent(
-    found: models.PerCapsulamDecision, voters: Iterable[models.PerCapsulamVoter]
+def _list_non_responders(
+    question: models.PerCapsulamDecision, voters: Iterable[models.PerCapsulamVoter]
 ) -> list[models.PerCapsulamVoter]:
-    answered = {one.voter_id for one in found.answers}
+    answered = {answer.voter_id for answer in question.answers}
     return [voter for voter in voters if voter.id not in answered]
 
 
-def _lapse(session: Session, found: models.PerCapsulamDecision) -> None:
-    places = queries.places(session, found)
-    silent = [voter.name for voter in _silent(found, places.seated)]
-    silent += [seat.name for seat, _ in places.new]
-    missing = [f"Svar saknades från {join_words(silent)} när svarstiden gick ut."] if silent else []
+def _lapse(session: Session, question: models.PerCapsulamDecision) -> None:
+    places = queries.load_places(session, question)
+    non_responder_names = [voter.name for voter in _list_non_responders(question, places.seated)]
+    non_responder_names += [seat.name for seat, _ in places.new]
+    sentences = (
+        [f"Svar saknades från {join_words(non_responder_names)} när svarstiden gick ut."]
+        if non_responder_names
+        else []
+    )
     if places.vacant:
         names = ", ".join(voter.name for voter in places.vacant)
-        missing.append(f"Ingen hade tagit över uppdraget efter {names}.")
-    _end(session, None, found, PcEvent.LAPSE, " ".join(missing))
+        sentences.append(f"Ingen hade tagit över uppdraget efter {names}.")
+    _end_without_decision(session, None, question, PcEvent.LAPSE, " ".join(sentences))
 
 
 def _remind(
-    session: Session, found: models.PerCapsulamDecision, voters: Iterable[models.PerCapsulamVoter]
+    session: Session,
+    question: models.PerCapsulamDecision,
+    voters: Iterable[models.PerCapsulamVoter],
 ) -> None:
-    found.reminded_at = clock.now()
-    silent = _silent(found, voters)
-    for voter in silent:
-        notifications.queue_reminder(session, found, voter)
-    people = pluralize(len(silent), "en ledamot", "ledamöter")
-    if silent:
-        _note(session, None, found, "reminded", f"påminde {people} om att svara")
+    question.reminded_at = clock.now()
+    non_responders = _list_non_responders(question, voters)
+    for voter in non_responders:
+        notifications.queue_reminder(session, question, voter)
+    people = pluralize(len(non_responders), "en ledamot", "ledamöter")
+    if non_responders:
+        _record_audit(session, None, question, "reminded", f"påminde {people} om att svara")
 
 
 _ENDS = {  # what the log says
@@ -357,77 +387,83 @@ _ENDS = {  # what the log says
 }
 
 
-def _end(
+def _end_without_decision(
     session: Session,
     actor: Actor | None,
-    found: models.PerCapsulamDecision,
+    question: models.PerCapsulamDecision,
     event: PcEvent,
-    because: str,
+    reason: str,
 ) -> None:
     """End a question without a decision, and notify its current voters and the office."""
-    found.ended_because = because
-    _step(session, actor, found, event, _ENDS[event])
-    recused = any(one.form is FormAnswer.RECUSED and one.voter.leads for one in found.answers)
+    question.ended_because = reason
+    _transition(session, actor, question, event, _ENDS[event])
+    recused = any(
+        answer.form is FormAnswer.RECUSED and answer.voter.leads for answer in question.answers
+    )
     email = render_email(
         "decisions/per_capsulam/email/ended.txt",
-        decision=found,
+        decision=question,
         is_withdrawn=event is PcEvent.WITHDRAW,
         has_lapsed=event is PcEvent.LAPSE,
         ended_by=actor.name if actor else "",
         chair_is_recused=recused,
     )
-    _queue_outcome(session, found, email)
+    _queue_outcome(session, question, email)
 
 
-def _queue_outcome(session: Session, found: models.PerCapsulamDecision, email: Email) -> None:
-    if found.sent_at is None:
+def _queue_outcome(session: Session, question: models.PerCapsulamDecision, email: Email) -> None:
+    if question.sent_at is None:
         return
-    places = queries.places(session, found)
+    places = queries.load_places(session, question)
     addressees = {voter.person.email: voter.name for voter in places.seated}
     office = organisation_queries.list_office_seats(session, clock.today())
     addressees |= {seat.email: seat.name for seat in office}
     for address, name in addressees.items():
-        notifications.queue_email(session, found, email, address=address, name=name)
+        notifications.queue_email(session, question, email, address=address, name=name)
 
 
-def _decide(session: Session, actor: Actor | None, found: models.PerCapsulamDecision) -> None:
+def _decide(session: Session, actor: Actor | None, question: models.PerCapsulamDecision) -> None:
     """Number and write the decision that all have answered, and queue it for notification.
 
     The Word document is registered in the case, and a sealed PDF of it is asked for (rule PC).
     """
     today = clock.today()
-    number = counters.allocate(session, domain.series(today.year))
-    name, seats = label(number, today.year), queries.regulars(session, found.body_id)
-    answers = queries.answers_of(found, led_by=queries.leader(seats))
-    won, roles = domain.carried(answers), {seat.person_id: seat.role_word for seat in seats}
-    head = outside.head(session, found.body, found.case, found.heading, name, today)
-    context = head | papers.decision_context(session, found, won=won, roles=roles)
-    stored = outside.write(session, actor, kinds.PER_CAPSULAM, context)
-    found.year, found.number, found.decided_on = today.year, number, today
-    found.carried, found.file_version = won, stored
+    number = counters.allocate(session, domain.build_counter_name(today.year))
+    name, seats = format_label(number, today.year), queries.list_regulars(session, question.body_id)
+    answers = queries.list_counted_answers(question, led_by=queries.find_tie_breaker(seats))
+    won, roles = domain.is_carried(answers), {seat.person_id: seat.role_word for seat in seats}
+    head = outside.build_base_context(
+        session, question.body, question.case, question.heading, name, today
+    )
+    context = head | papers.build_decision_context(session, question, won=won, roles=roles)
+    stored = outside.store_document(session, actor, kinds.PER_CAPSULAM, context)
+    question.year, question.number, question.decided_on = today.year, number, today
+    question.carried, question.file_version = won, stored
     sentence = f"{'svarade sist; ' if actor else ''}{name} är beslutat"
-    _step(session, actor, found, PcEvent.DECIDE, sentence)
+    _transition(session, actor, question, PcEvent.DECIDE, sentence)
     sealing.request_pdf(session, source=stored, sealed=True)
-    told = f"beslutat per capsulam den {today.isoformat()}"
-    files = [paper.file_version_id for paper in found.papers]
-    outside.register_and_notify(
-        session, actor, found, today, told=told, source=domain.SOURCE, papers=files
+    summary = f"beslutat per capsulam den {today.isoformat()}"
+    paper_ids = [paper.file_version_id for paper in question.papers]
+    outside.register_and_queue(
+        session, actor, question, today, summary=summary, source=domain.SOURCE, papers=paper_ids
     )
     email = render_email(
         "decisions/per_capsulam/email/decided.txt",
-        decision=found,
-        votes=domain.votes_words(answers),
+        decision=question,
+        votes=domain.describe_votes(answers),
     )
-    _queue_outcome(session, found, email)
+    _queue_outcome(session, question, email)
 
 
-def notified(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
+def on_minutes_attested(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
     """Mark the decisions that the attested §§ notified; requeue the rest (rule PC)."""
-    outside.mark_notified(session, actor, attested, _note, domain.SOURCE, queries.decision)
+    outside.mark_notified(
+        session, actor, attested, _record_audit, domain.SOURCE, queries.get_question
+    )
 
 
-def _voter_of(
-    found: models.PerCapsulamDecision,
+def _build_voter(
+    question: models.PerCapsulamDecision,
     seat: organisation_queries.SeatRow,
     *,
     led_by: int | None,
@@ -435,7 +471,7 @@ def _voter_of(
 ) -> models.PerCapsulamVoter:
     """Return the row of somebody who is asked, as the seat is today."""
     return models.PerCapsulamVoter(
-        decision_id=found.id,
+        decision_id=question.id,
         person_id=seat.person_id,
         name=seat.name,
         role=seat.role_word,
@@ -445,29 +481,33 @@ def _voter_of(
     )
 
 
-def _follow(session: Session, found: models.PerCapsulamDecision) -> queries.Places:
+def _ask_new_holders(session: Session, question: models.PerCapsulamDecision) -> queries.Places:
     """Ask the people who have taken a place since sending, and return the places.
 
     Somebody who lacks a login or an e-mail address is asked as soon as that is fixed.
     """
-    places = queries.places(session, found)
-    ready = [(seat, before) for seat, before in places.new if not queries.lacks(session, seat)]
+    places = queries.load_places(session, question)
+    ready = [
+        (seat, predecessor)
+        for seat, predecessor in places.new
+        if not queries.find_missing_prerequisite(session, seat)
+    ]
     if not ready:
         return places
-    for seat, before in ready:
-        _ask(session, None, found, seat, before)
-    return queries.places(session, found)
+    for seat, predecessor in ready:
+        _add_and_ask_voter(session, None, question, seat, predecessor)
+    return queries.load_places(session, question)
 
 
-def _outcome(session: Session, found: models.PerCapsulamDecision) -> PcEvent | None:
+def _derive_event(session: Session, question: models.PerCapsulamDecision) -> PcEvent | None:
     """Return the event the answers trigger; no decision while somebody is not yet asked."""
-    event = domain.event_after(queries.answers_of(found), len(found.holders))
-    if event is PcEvent.DECIDE and not queries.places(session, found).complete:
+    event = domain.derive_event(queries.list_counted_answers(question), len(question.holders))
+    if event is PcEvent.DECIDE and not queries.load_places(session, question).complete:
         return None
     return event
 
 
-def call_in(
+def call_in_substitute(
     session: Session, *, actor: Actor, decision_id: int, voter_id: int, person_id: int
 ) -> None:
     """Ask a substitute instead of a regular whose seat has ended, until there is a successor.
@@ -476,66 +516,74 @@ def call_in(
         DomainError: ``per_capsulam.not_asked``; ``per_capsulam.place_held``; and on ``person_id``
             ``per_capsulam.no_substitute`` or ``per_capsulam.substitute_lacks``.
     """
-    found = queries.decision(session, decision_id, locked=True)
-    if found.state is not PcState.ASKED:
+    question = queries.get_question(session, decision_id, locked=True)
+    if question.state is not PcState.ASKED:
         raise DomainError("per_capsulam.not_asked")
-    places = queries.places(session, found)
-    before = next((voter for voter in places.vacant if voter.id == voter_id), None)
-    if before is None:
+    places = queries.load_places(session, question)
+    departed_voter = next((voter for voter in places.vacant if voter.id == voter_id), None)
+    if departed_voter is None:
         raise DomainError("per_capsulam.place_held")
-    seat = next((one for one in places.substitutes if one.person_id == person_id), None)
+    seat = next(
+        (substitute for substitute in places.substitutes if substitute.person_id == person_id), None
+    )
     if seat is None:
         raise DomainError("per_capsulam.no_substitute", field="person_id")
-    if what := queries.lacks(session, seat):
+    if missing := queries.find_missing_prerequisite(session, seat):
         raise DomainError(
-            "per_capsulam.substitute_lacks", field="person_id", name=seat.name, what=what
+            "per_capsulam.substitute_lacks", field="person_id", name=seat.name, what=missing
         )
-    _ask(session, actor, found, seat, before)
+    _add_and_ask_voter(session, actor, question, seat, departed_voter)
 
 
-def _ask(
+def _add_and_ask_voter(
     session: Session,
     actor: Actor | None,
-    found: models.PerCapsulamDecision,
+    question: models.PerCapsulamDecision,
     seat: organisation_queries.SeatRow,
-    before: models.PerCapsulamVoter | None,
+    predecessor: models.PerCapsulamVoter | None,
 ) -> None:
-    led_by = queries.leader(queries.regulars(session, found.body_id))
-    voter = _voter_of(found, seat, led_by=led_by, replaces=before)
+    led_by = queries.find_tie_breaker(queries.list_regulars(session, question.body_id))
+    voter = _build_voter(question, seat, led_by=led_by, replaces=predecessor)
     session.add(voter)
     session.flush()
-    session.refresh(found, ["voters"])
+    session.refresh(question, ["voters"])
     why = ""
-    if earlier := voter.successor_of:
-        why = f"i stället för {earlier.name}, vars uppdrag har upphört"
-    notifications.queue_question(session, found, voter, why=why)
-    if before is not None and before.serves:
-        notifications.queue_replaced(session, found, before, successor=voter.name)
-    _note(session, actor, found, "asked", f"frågade {voter.name} {why}".strip())
+    if regular := voter.successor_of:
+        why = f"i stället för {regular.name}, vars uppdrag har upphört"
+    notifications.queue_question(session, question, voter, why=why)
+    if predecessor is not None and predecessor.serves:
+        notifications.queue_replaced(session, question, predecessor, successor=voter.name)
+    _record_audit(session, actor, question, "asked", f"frågade {voter.name} {why}".strip())
 
 
 def verify_answers(session: Session) -> Iterable[Verification]:
     """Check every frozen question, what each answer was about, and the decision's document."""
-    sent = queries.decisions(session, drafts=False)
-    findings = tuple(finding for one in sent for finding in _faults(one))
-    yield Verification(f"{len(sent)} frågor per capsulam", findings)
+    questions = queries.list_questions(session, drafts=False)
+    findings = tuple(finding for question in questions for finding in _iter_findings(question))
+    yield Verification(f"{len(questions)} frågor per capsulam", findings)
 
 
-def _faults(found: models.PerCapsulamDecision) -> Iterator[Finding]:
-    place = f"per_capsulam_decision {found.id}"
-    if domain.hash_of(found.frozen or "") != found.frozen_sha256:
+def _iter_findings(question: models.PerCapsulamDecision) -> Iterator[Finding]:
+    place = f"per_capsulam_decision {question.id}"
+    if domain.hash_question(question.frozen or "") != question.frozen_sha256:
         yield Finding(place, "Den låsta frågan har ändrats sedan den skickades.")
-    if any(one.frozen_sha256 != found.frozen_sha256 for one in found.answers):
+    if any(answer.frozen_sha256 != question.frozen_sha256 for answer in question.answers):
         yield Finding(place, "Ett svar gäller en annan fråga än den som är låst.")
-    for paper in found.papers:
-        if paper.file_version.sha256 not in (found.frozen or ""):
+    for paper in question.papers:
+        if paper.file_version.sha256 not in (question.frozen or ""):
             yield Finding(place, f"Handlingen {paper.title} hörde inte till den låsta frågan.")
-    if found.file_version is not None and files.describe_file_damage(found.file_version.sha256):
-        yield Finding(place, f"Beslutet {found.label} är ändrat eller borta.")
+    if question.file_version is not None and files.describe_file_damage(
+        question.file_version.sha256
+    ):
+        yield Finding(place, f"Beslutet {question.label} är ändrat eller borta.")
 
 
-def decision_series(session: Session, year: int) -> list[NumberSeries]:
+def list_decision_series(session: Session, year: int) -> list[NumberSeries]:
     """Return the year's series, where the association decides per capsulam (rule NUM)."""
-    asked, written = "Nästa beslut per capsulam", partial(label, year=year)
-    used = organisation_queries.get_charter(session).per_capsulam
-    return [NumberSeries(domain.series(year), Numbered.OUTSIDE, asked, written)] if used else []
+    prompt, format_number = "Nästa beslut per capsulam", partial(format_label, year=year)
+    is_enabled = organisation_queries.get_charter(session).per_capsulam
+    return (
+        [NumberSeries(domain.build_counter_name(year), Numbered.OUTSIDE, prompt, format_number)]
+        if is_enabled
+        else []
+    )

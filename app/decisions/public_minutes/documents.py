@@ -7,7 +7,7 @@ from io import BytesIO
 from typing import Any
 from xml.sax.saxutils import escape
 
-from app.decisions.public_minutes.domain.masking import reasons_for_masks
+from app.decisions.public_minutes.domain.masking import list_mask_explanations
 from app.documents.word import Properties, Value
 from app.kernel.text.swedish import format_day
 
@@ -16,27 +16,31 @@ _HEAD = '<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n'
 _NOTHING = '<Properties xmlns="http://schemas.openxmlformats.org/officeDocument/2006/extended-properties"/>'
 
 
-def word_context(data: Mapping[str, Any], *, number: int, published_on: date) -> dict[str, Value]:
+def build_word_context(
+    snapshot: Mapping[str, Any], *, number: int, published_on: date
+) -> dict[str, Value]:
     """Build the Word template's context from the masked snapshot and its version."""
     return {
-        **data,
+        **snapshot,
         "utgava": f"Publicerad version {number}, den {format_day(published_on)}. Det justerade "
         f"originalet förvaras hos förbundet.",
-        "maskat": list(reasons_for_masks(data)),
+        "maskat": list(list_mask_explanations(snapshot)),
     }
 
 
-def title_of(data: Mapping[str, Any]) -> str:
+def format_title(snapshot: Mapping[str, Any]) -> str:
     """Return "Protokoll 2016-11-18, §§ 57–70"."""
-    return f"Protokoll {data['sammantradesdatum']}, {data['paragrafspann']}"
+    return f"Protokoll {snapshot['sammantradesdatum']}, {snapshot['paragrafspann']}"
 
 
-def bare_properties(data: Mapping[str, Any]) -> Properties:
+def build_anonymous_properties(snapshot: Mapping[str, Any]) -> Properties:
     """Return properties that name nobody; the day is the same in every file."""
-    return Properties(title=title_of(data), subject="", keywords="", author="", created=_EPOCH)
+    return Properties(
+        title=format_title(snapshot), subject="", keywords="", author="", created=_EPOCH
+    )
 
 
-def without_metadata(content: bytes, *, title: str) -> bytes:
+def strip_metadata(content: bytes, *, title: str) -> bytes:
     """Return a Word file whose properties hold title and language and nothing else (rule GDPR).
 
     Neither author nor day nor program nor custom properties; what Word leaves behind in the text
@@ -45,18 +49,21 @@ def without_metadata(content: bytes, *, title: str) -> bytes:
     stream = BytesIO()
     with (
         zipfile.ZipFile(BytesIO(content)) as source,
-        zipfile.ZipFile(stream, "w", zipfile.ZIP_DEFLATED) as made,
+        zipfile.ZipFile(stream, "w", zipfile.ZIP_DEFLATED) as target,
     ):
-        replaced = {"docProps/core.xml": _core(title), "docProps/app.xml": _HEAD + _NOTHING}
+        replaced = {
+            "docProps/core.xml": _build_core_xml(title),
+            "docProps/app.xml": _HEAD + _NOTHING,
+        }
         for entry in source.infolist():
             bare = zipfile.ZipInfo(entry.filename, _EPOCH.timetuple()[:6])
             bare.compress_type = zipfile.ZIP_DEFLATED
             bare.create_system = 0
-            made.writestr(bare, replaced.get(entry.filename, source.read(entry)))
+            target.writestr(bare, replaced.get(entry.filename, source.read(entry)))
     return stream.getvalue()
 
 
-def _core(title: str) -> str:
+def _build_core_xml(title: str) -> str:
     return (
         f'{_HEAD}<cp:coreProperties xmlns:cp="http://schemas.openxmlformats.org/package/2006/'
         'metadata/core-properties" xmlns:dc="http://purl.org/dc/elements/1.1/">'

@@ -42,7 +42,7 @@ class VerdictForm(Form):
         return form
 
 
-class HandForm(Form):
+class ManualMaskForm(Form):
     """A passage that a person masks: which §, which part of it, the exact words."""
 
     place = SelectField("Paragraf")
@@ -69,7 +69,8 @@ class HandForm(Form):
     def offer(self, data: Mapping[str, Any]) -> None:
         """Fill the choice of §§."""
         rows = {
-            str(at): f"{one['nummer']} {one['rubrik']}" for at, one in enumerate(data["paragrafer"])
+            str(index): f"{paragraph['nummer']} {paragraph['rubrik']}"
+            for index, paragraph in enumerate(data["paragrafer"])
         }
         self.place.choices = {FRONT: "Första sidan"} | rows
 

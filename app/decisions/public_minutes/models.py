@@ -101,10 +101,10 @@ class PublishedParagraph(Base):
     text: Mapped[str]  # heading and all that is read under it
 
 
-_TAKEN_AWAY = ("unpublished_at", "unpublished_by", "unpublish_reason")
+_UNPUBLISH_COLUMNS = ("unpublished_at", "unpublished_by", "unpublish_reason")
 append_only(Masking)
-append_only(PublishedVersion, mutable=_TAKEN_AWAY)
-freeze_once_set(PublishedVersion, *_TAKEN_AWAY)
+append_only(PublishedVersion, mutable=_UNPUBLISH_COLUMNS)
+freeze_once_set(PublishedVersion, *_UNPUBLISH_COLUMNS)
 append_only(PublishedParagraph)
 # Rule O5: only what everybody has signed and nobody has voided becomes public.
 reject_unless(

@@ -94,7 +94,7 @@ class Waiting(NamedTuple):
     published: bool
 
 
-def shown(today: date) -> ColumnElement[bool]:
+def is_currently_published(today: date) -> ColumnElement[bool]:
     """Build the SQL condition for the newest version of minutes, while it is published.
 
     One whose day has come is gone at midnight, before the worker has noted it.
@@ -115,30 +115,30 @@ def shown(today: date) -> ColumnElement[bool]:
     )
 
 
-def years(session: Session, today: date) -> list[int]:
+def list_years(session: Session, today: date) -> list[int]:
     """Return the years that have published minutes, the newest first."""
     year = part_of("year", PublishedVersion.meeting_on)
-    found = session.scalars(select(year).where(shown(today)).distinct())
-    return sorted(map(int, found), reverse=True)
+    years = session.scalars(select(year).where(is_currently_published(today)).distinct())
+    return sorted(map(int, years), reverse=True)
 
 
-def search(session: Session, typed: str, today: date) -> list[Hit]:
+def search_paragraphs(session: Session, query: str, today: date) -> list[Hit]:
     """Search the published §§ for all words of a query, latest meeting first.
 
     Those of a case are also found by its number, however it is written, and a meeting by its day.
     Returns one hit more than the page shows, so that it can say that there are others.
     """
-    number = register.resolve_search_text(session, " ".join(typed.split()))
+    search_text = register.resolve_search_text(session, " ".join(query.split()))
     texts = (PublishedParagraph.text, PublishedParagraph.label)
-    words = map(lemmas.stem, search_terms.split_query(number))
+    words = map(lemmas.stem, search_terms.split_query(search_text))
     holds_every_word = and_(
         *(text_search.contains_any_spelling(session, word, *texts) for word in words)
     )
     of_day = and_(
-        PublishedVersion.meeting_on == search_terms.try_parse_date(number),
+        PublishedVersion.meeting_on == search_terms.try_parse_date(search_text),
         PublishedParagraph.position == 0,
     )
-    of_case = _OF_CASE[session.get_bind().dialect.name].bindparams(number=number)
+    of_case = _OF_CASE[session.get_bind().dialect.name].bindparams(number=search_text)
     statement = (
         select(
             Meeting.day.label("meeting_on"),
@@ -151,7 +151,7 @@ def search(session: Session, typed: str, today: date) -> list[Hit]:
         .join(PublishedVersion, PublishedVersion.id == PublishedParagraph.published_version_id)
         .join(MinutesVersion, MinutesVersion.id == PublishedVersion.minutes_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
-        .where(shown(today), or_(holds_every_word, of_case, of_day))
+        .where(is_currently_published(today), or_(holds_every_word, of_case, of_day))
         .order_by(PublishedVersion.meeting_on.desc(), PublishedParagraph.position)
         .limit(MOST_HITS + 1)
     )
@@ -171,13 +171,13 @@ _OF_CASE = {
 }
 
 
-def newest(
+def list_published_minutes(
     session: Session,
     today: date,
     *,
     year: int | None = None,
     day: date | None = None,
-    most: int | None = None,
+    limit: int | None = None,
 ) -> list[NewestRow]:
     """List the current published version of each meeting's minutes, latest first."""
     statement = (
@@ -193,9 +193,9 @@ def newest(
         )
         .join(MinutesVersion, MinutesVersion.id == PublishedVersion.minutes_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
-        .where(shown(today))
+        .where(is_currently_published(today))
         .order_by(PublishedVersion.meeting_on.desc(), PublishedVersion.id.desc())
-        .limit(most)
+        .limit(limit)
     )
     if year is not None:
         statement = statement.where(part_of("year", PublishedVersion.meeting_on) == year)
@@ -208,19 +208,21 @@ def list_marked_names(session: Session) -> list[MarkedName]:
     return [name for names in case_names(session, None) for name in names]
 
 
-def list_telling_of(session: Session, case_number: str, today: date) -> list[tuple[NewestRow, str]]:
+def list_paragraphs_mentioning(
+    session: Session, case_number: str, today: date
+) -> list[tuple[NewestRow, str]]:
     """Return the published minutes and label of each § that is about a case, or names it."""
     names = [name for names in case_names(session, case_number) for name in names]
-    telling = []
-    for minutes in newest(session, today):
+    mentions = []
+    for minutes in list_published_minutes(session, today):
         places = {finding.passage.place for finding in find_names(minutes.data, names)}
-        telling += [
+        mentions += [
             (minutes, paragraph["nummer"])
             for place, paragraph in enumerate(minutes.data["paragrafer"])
             if place in places or paragraph["dnr"] == case_number
             if not MASK.fullmatch(paragraph["rubrik"])  # the whole § is masked already
         ]
-    return telling
+    return mentions
 
 
 def list_decisions(session: Session, minutes: Sequence[NewestRow]) -> list[PublishedDecision]:
@@ -251,7 +253,9 @@ def list_decisions(session: Session, minutes: Sequence[NewestRow]) -> list[Publi
     return decisions
 
 
-def decided(session: Session, record_ids: Collection[int], today: date) -> list[DecidedRow]:
+def list_published_decisions(
+    session: Session, record_ids: Collection[int], today: date
+) -> list[DecidedRow]:
     """Return the published §§ of the minutes that records of decisions come from."""
     frozen = aliased(MinutesVersion)  # of the whole minutes, or of one § by itself
     statement = (
@@ -266,7 +270,7 @@ def decided(session: Session, record_ids: Collection[int], today: date) -> list[
         .join(MinutesVersion, MinutesVersion.meeting_id == Meeting.id)
         .join(PublishedVersion, PublishedVersion.minutes_version_id == MinutesVersion.id)
         .join(PublishedParagraph, PublishedParagraph.published_version_id == PublishedVersion.id)
-        .where(shown(today), RecordFile.record_id.in_(record_ids))
+        .where(is_currently_published(today), RecordFile.record_id.in_(record_ids))
     )
     return db.fetch_all(session, DecidedRow, statement)
 
@@ -291,13 +295,13 @@ def _select_masked() -> db.Statement:
     )
 
 
-def masked_paragraphs(session: Session) -> dict[DecisionCited, str]:
+def map_masked_paragraphs(session: Session) -> dict[DecisionCited, str]:
     """Map decisions to the last published text of §§ with masks, even if unpublished since."""
     rows = db.fetch_rows(session, _select_masked())
-    return {DecisionCited(record_id, label): left for record_id, label, left in rows}
+    return {DecisionCited(record_id, label): masked_text for record_id, label, masked_text in rows}
 
 
-def published_on_day(session: Session, day: date) -> list[PublishedVersion]:
+def list_versions_on_day(session: Session, day: date) -> list[PublishedVersion]:
     """List all versions of a meeting's published minutes, newest first, even unpublished."""
     return list(
         session.scalars(
@@ -313,7 +317,7 @@ def published_on_day(session: Session, day: date) -> list[PublishedVersion]:
     )
 
 
-def versions(session: Session, minutes_version_id: int) -> list[PublishedVersion]:
+def list_versions(session: Session, minutes_version_id: int) -> list[PublishedVersion]:
     """Return every published version of frozen minutes, the newest first."""
     return list(
         session.scalars(
@@ -325,7 +329,7 @@ def versions(session: Session, minutes_version_id: int) -> list[PublishedVersion
     )
 
 
-def decisions(session: Session, minutes_version_id: int) -> list[Decision]:
+def list_masking_decisions(session: Session, minutes_version_id: int) -> list[Decision]:
     """Return every decision about frozen minutes, in the order they were made."""
     rows = session.scalars(
         select(Masking).where(Masking.minutes_version_id == minutes_version_id).order_by(Masking.id)
@@ -336,30 +340,32 @@ def decisions(session: Session, minutes_version_id: int) -> list[Decision]:
     ]
 
 
-def marks(session: Session, numbers: Iterable[str]) -> dict[str, list[str]]:
+def map_confidentiality_marks(session: Session, numbers: Iterable[str]) -> dict[str, list[str]]:
     """Return the provisions that cases and their records are marked with, by case number (O3)."""
-    wanted = sorted({number for number in numbers if number})
+    case_numbers = sorted({number for number in numbers if number})
     of_case = select(Case.number, Case.confidentiality_provision)
     of_record = select(Case.number, Record.confidentiality_provision).join(
         Record, Record.case_id == Case.id
     )
-    found: dict[str, list[str]] = {}
+    provisions_by_case: dict[str, list[str]] = {}
     for number, provision in session.execute(
-        of_case.where(Case.number.in_(wanted), Case.confidentiality_provision != "")
-        .union(of_record.where(Case.number.in_(wanted), Record.confidentiality_provision != ""))
+        of_case.where(Case.number.in_(case_numbers), Case.confidentiality_provision != "")
+        .union(
+            of_record.where(Case.number.in_(case_numbers), Record.confidentiality_provision != "")
+        )
         .order_by("number", "confidentiality_provision")
     ):
-        found.setdefault(number, []).append(provision)
-    return found
+        provisions_by_case.setdefault(number, []).append(provision)
+    return provisions_by_case
 
 
-def paragraph_numbers(session: Session, meeting_id: int) -> dict[int, int]:
+def map_paragraph_numbers(session: Session, meeting_id: int) -> dict[int, int]:
     """Return the numbers of a meeting's numbered §§ by their ids."""
     rows = session.execute(select(Paragraph.id, Paragraph.number).filter_by(meeting_id=meeting_id))
     return {paragraph_id: number for paragraph_id, number in rows if number is not None}
 
 
-def corrected_since(
+def list_corrected_since(
     session: Session, minutes_version_id: int, moment: datetime
 ) -> list[tuple[int, datetime]]:
     """Return the numbers of the §§ corrected after a moment, and when each was last corrected."""
@@ -377,7 +383,7 @@ def corrected_since(
     return [(number, at) for number, at in rows if number is not None]
 
 
-def waiting(session: Session, since: date) -> list[Waiting]:
+def list_awaiting_publication(session: Session, since: date) -> list[Waiting]:
     """Return the attested minutes that the office may publish, the oldest meeting first.
 
     Those of meetings since a day that never have been, and any that were corrected since.
@@ -418,7 +424,9 @@ def _select_waiting(*, since: date) -> db.Statement:
     )
 
 
-def newest_number(session: Session, meeting_id: int) -> tuple[int, datetime | None] | None:
+def find_latest_version_status(
+    session: Session, meeting_id: int
+) -> tuple[int, datetime | None] | None:
     """Return the number and unpublish time of a meeting's newest version, or None."""
     row = session.execute(
         select(PublishedVersion.number, PublishedVersion.unpublished_at)
@@ -430,7 +438,7 @@ def newest_number(session: Session, meeting_id: int) -> tuple[int, datetime | No
     return (row.number, row.unpublished_at) if row else None
 
 
-def ended(session: Session, today: date) -> Sequence[PublishedVersion]:
+def list_expired_versions(session: Session, today: date) -> Sequence[PublishedVersion]:
     """List the versions whose publication period has ended, oldest first."""
     return session.scalars(
         select(PublishedVersion)
@@ -442,12 +450,12 @@ def ended(session: Session, today: date) -> Sequence[PublishedVersion]:
     ).all()
 
 
-def every(session: Session) -> Sequence[PublishedVersion]:
+def list_all_versions(session: Session) -> Sequence[PublishedVersion]:
     """Return every version ever published, for the verification."""
     return session.scalars(select(PublishedVersion).order_by(PublishedVersion.id)).all()
 
 
-def logged(session: Session) -> dict[int, str]:
+def map_logged_hashes(session: Session) -> dict[int, str]:
     """Map each published version's id to the SHA-256 in the audit log."""
     rows = session.scalars(
         select(AuditEntry.details).where(AuditEntry.action == PUBLISHED).order_by(AuditEntry.id)
@@ -455,27 +463,29 @@ def logged(session: Session) -> dict[int, str]:
     return {row["published_version_id"]: row["sha256"] for row in rows}
 
 
-def one_of(found: Sequence[PublishedVersion], number: int) -> PublishedVersion:
+def get_version_by_number(versions: Sequence[PublishedVersion], number: int) -> PublishedVersion:
     """Return the version with a number; raises NotFound."""
-    return db.or_404(next((one for one in found if one.number == number), None))
+    return db.or_404(next((version for version in versions if version.number == number), None))
 
 
-def public_pdf(session: Session, one: PublishedVersion) -> PdfExport | None:
+def find_public_pdf(session: Session, version: PublishedVersion) -> PdfExport | None:
     """Return a version's PDF export for the public, preferring a finished sealed one."""
     return session.scalar(
         select(PdfExport)
-        .where(PdfExport.source_id == one.word_id)
+        .where(PdfExport.source_id == version.word_id)
         .order_by(PdfExport.file_version_id.is_(None), PdfExport.sealed.desc())
         .options(joinedload(PdfExport.file_version))
         .limit(1)
     )
 
 
-def unsealed(session: Session) -> Sequence[PublishedVersion]:
+def list_unsealed_versions(session: Session) -> Sequence[PublishedVersion]:
     """Return what is published and has no sealed PDF, not even asked for."""
-    asked = exists().where(PdfExport.source_id == PublishedVersion.word_id, PdfExport.sealed)
+    has_sealed_export = exists().where(
+        PdfExport.source_id == PublishedVersion.word_id, PdfExport.sealed
+    )
     return session.scalars(
         select(PublishedVersion)
-        .where(PublishedVersion.unpublished_at.is_(None), ~asked)
+        .where(PublishedVersion.unpublished_at.is_(None), ~has_sealed_export)
         .order_by(PublishedVersion.id)
     ).all()

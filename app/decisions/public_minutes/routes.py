@@ -26,7 +26,12 @@ from app.association.register.domain import CasePanel, DecisionCited
 from app.decisions.notice_board.domain import DecisionLine
 from app.decisions.public_minutes import domain, queries, services
 from app.decisions.public_minutes.domain import Decision, Kind, SecrecyFinding, Verdict, masking
-from app.decisions.public_minutes.forms import HandForm, PublishForm, UnpublishForm, VerdictForm
+from app.decisions.public_minutes.forms import (
+    ManualMaskForm,
+    PublishForm,
+    UnpublishForm,
+    VerdictForm,
+)
 from app.decisions.public_minutes.models import PublishedVersion
 from app.documents.files import services as files
 from app.documents.files.domain import PDF
@@ -64,19 +69,21 @@ public = Blueprint("published", __name__, url_prefix="/protokoll")
 pages = Blueprint("disclosure", __name__, url_prefix="/sammantraden/<day:day>/publicering")
 
 
-def _marked(found: re.Match[str]) -> str:
+def _wrap_mask(match: re.Match[str]) -> str:
     """Wrap a mask in a span, unless it is an unclosed bracket that reaches over tags."""
-    return found[0] if "<" in found[0] else f'<span class="masked">{found[0]}</span>'
+    return match[0] if "<" in match[0] else f'<span class="masked">{match[0]}</span>'
 
 
-def minutes_markup(data: Mapping[str, Any]) -> Markup:
+def render_minutes_html(snapshot: Mapping[str, Any]) -> Markup:
     """Return the masked minutes as HTML; what is masked is marked, and says why in words."""
     template = current_app.jinja_env.get_template("decisions/public_minutes/_minutes.html")
-    text = template.render(d=data, anchor=domain.anchor, reasons=masking.reasons_for_masks(data))
-    return Markup(domain.MASK.sub(_marked, text))  # noqa: S704 -- the template escapes
+    text = template.render(
+        d=snapshot, anchor=domain.build_anchor, reasons=masking.list_mask_explanations(snapshot)
+    )
+    return Markup(domain.MASK.sub(_wrap_mask, text))  # noqa: S704 -- the template escapes
 
 
-def title_of(body_name: str) -> str:
+def format_minutes_title(body_name: str) -> str:
     """Return "Styrelsens protokoll"."""
     return f"{format_genitive(body_name)} protokoll"
 
@@ -92,30 +99,30 @@ _SEARCH_PAGE = "decisions/public_minutes/search.html"
 @requires(PUBLIC)
 def index() -> ViewResponse:
     """Show the latest year's minutes, or the results of a search."""
-    wanted = " ".join(cleaning.clean_query(request.args.get("sok")).split())
-    if wanted:
+    query = " ".join(cleaning.clean_query(request.args.get("sok")).split())
+    if query:
         try:
             rate_limits.count_request(rate_limits.SEARCHES)
         except LimitReached as error:
-            page = render_template(_SEARCH_PAGE, wanted=wanted, refusal=format_error(error))
+            page = render_template(_SEARCH_PAGE, wanted=query, refusal=format_error(error))
             return page, HTTPStatus.TOO_MANY_REQUESTS
-        return _found(wanted)
-    years = queries.years(db.session(), clock.today())
-    return _year(years[0] if years else clock.today().year, years)
+        return _render_search_results(query)
+    years = queries.list_years(db.session(), clock.today())
+    return _render_year(years[0] if years else clock.today().year, years)
 
 
 @public.get(f"/<{_YEAR}:year>")
 @requires(PUBLIC)
 def of_year(year: int) -> ViewResponse:
     """Show the minutes of a year."""
-    years = queries.years(db.session(), clock.today())
+    years = queries.list_years(db.session(), clock.today())
     if year not in years:
         raise NotFound
-    return _year(year, years)
+    return _render_year(year, years)
 
 
-def _year(year: int, years: Sequence[int]) -> ViewResponse:
-    rows = queries.newest(db.session(), clock.today(), year=year)
+def _render_year(year: int, years: Sequence[int]) -> ViewResponse:
+    rows = queries.list_published_minutes(db.session(), clock.today(), year=year)
     headings: dict[int, list[str]] = {row.meeting_id: [] for row in rows}
     for decision in queries.list_decisions(db.session(), rows):
         headings[decision.minutes.meeting_id].append(decision.paragraph["rubrik"])
@@ -125,24 +132,24 @@ def _year(year: int, years: Sequence[int]) -> ViewResponse:
         years=years,
         rows=rows,
         headings=headings,
-        title_of=title_of,
+        title_of=format_minutes_title,
     )
 
 
-def _found(wanted: str) -> ViewResponse:
-    hits = queries.search(db.session(), wanted, clock.today())
+def _render_search_results(query: str) -> ViewResponse:
+    hits = queries.search_paragraphs(db.session(), query, clock.today())
     return render_template(
         _SEARCH_PAGE,
-        wanted=wanted,
+        search_words=query,
         hits=hits[: queries.MOST_HITS],
         more=len(hits) > queries.MOST_HITS,
         marked=[
-            way
-            for word in search_terms.split_query(wanted)
-            for way in dict.fromkeys((*search_terms.spellings(word), lemmas.stem(word)))
+            spelling
+            for word in search_terms.split_query(query)
+            for spelling in dict.fromkeys((*search_terms.spellings(word), lemmas.stem(word)))
         ],
-        highlighted=domain.highlighted,
-        title_of=title_of,
+        highlighted=domain.highlight_matches,
+        title_of=format_minutes_title,
     )
 
 
@@ -150,77 +157,92 @@ def _found(wanted: str) -> ViewResponse:
 @requires(PUBLIC)
 def newest(year: int, day: date) -> ViewResponse:
     """Show the newest published version of a day's minutes."""
-    found = _versions(year, day)
-    return _page(day, found, found[0])
+    versions = _list_versions_or_404(year, day)
+    return _render_version(day, versions, versions[0])
 
 
 @public.get(_VERSION)
 @requires(PUBLIC)
 def version(year: int, day: date, number: int) -> ViewResponse:
     """Show one version of published minutes at its permanent URL."""
-    found = _versions(year, day)
-    return _page(day, found, queries.one_of(found, number))
+    versions = _list_versions_or_404(year, day)
+    return _render_version(day, versions, queries.get_version_by_number(versions, number))
 
 
-def _versions(year: int, day: date) -> list[PublishedVersion]:
+def _list_versions_or_404(year: int, day: date) -> list[PublishedVersion]:
     """Return the versions of a day, the newest first; 404 for what was never published (O5)."""
-    found = queries.published_on_day(db.session(), day)
-    if not found or year != day.year:
+    versions = queries.list_versions_on_day(db.session(), day)
+    if not versions or year != day.year:
         raise NotFound
-    return found
+    return versions
 
 
-def _ended(one: PublishedVersion) -> date | None:
+def _find_end_date(published: PublishedVersion) -> date | None:
     """Return since when a version is no longer published, or None."""
-    if one.unpublished_at is not None:
-        return clock.local_date(one.unpublished_at)
-    over = one.unpublish_on is not None and one.unpublish_on <= clock.today()
-    return one.unpublish_on if over else None
+    if published.unpublished_at is not None:
+        return clock.local_date(published.unpublished_at)
+    is_expired = published.unpublish_on is not None and published.unpublish_on <= clock.today()
+    return published.unpublish_on if is_expired else None
 
 
-def _page(day: date, found: Sequence[PublishedVersion], one: PublishedVersion) -> ViewResponse:
-    since = _ended(one)
-    newer = found[0] if found[0] is not one else None
-    facts = {"day": day, "one": one, "newer": newer, "title": title_of(one.body_name)}
+def _render_version(
+    day: date, versions: Sequence[PublishedVersion], published: PublishedVersion
+) -> ViewResponse:
+    since = _find_end_date(published)
+    newer = versions[0] if versions[0] is not published else None
+    context = {
+        "day": day,
+        "one": published,
+        "newer": newer,
+        "title": format_minutes_title(published.body_name),
+    }
     if since is not None:
-        newer_is_shown = newer is not None and _ended(newer) is None
+        newer_is_shown = newer is not None and _find_end_date(newer) is None
         page = render_template(
             "decisions/public_minutes/gone.html",
-            **facts,
+            **context,
             since=since,
             newer_is_shown=newer_is_shown,
         )
-        return _unlisted(make_response(page, _GONE))
-    export = queries.public_pdf(db.session(), one)
+        return _add_noindex(make_response(page, _GONE))
+    export = queries.find_public_pdf(db.session(), published)
     page = render_template(
         "decisions/public_minutes/minutes.html",
-        **facts,
-        minutes=minutes_markup(one.data),
-        corrected=_corrected(one),
+        **context,
+        minutes=render_minutes_html(published.data),
+        corrected=_list_later_corrections(published),
         pdf=export.file_version if export else None,
-        decided=[] if newer else _decided_in(day, one),
-        older=[other for other in found[1:] if newer is None and _ended(other) is None],
+        decided=[] if newer else _list_decision_lines(day, published),
+        older=[other for other in versions[1:] if newer is None and _find_end_date(other) is None],
     )
-    return _unlisted(make_response(page)) if newer else page
+    return _add_noindex(make_response(page)) if newer else page
 
 
-def _decided_in(day: date, one: PublishedVersion) -> list[DecisionLine]:
+def _list_decision_lines(day: date, published: PublishedVersion) -> list[DecisionLine]:
     """Return the decisions in published minutes, a line each."""
     row = db.from_row(
-        queries.NewestRow, one, meeting_id=one.minutes_version.meeting_id, meeting_on=day
+        queries.NewestRow,
+        published,
+        meeting_id=published.minutes_version.meeting_id,
+        meeting_on=day,
     )
     return [line for lines in services.decided_in(db.session(), row) for line in lines]
 
 
-def _corrected(one: PublishedVersion) -> list[tuple[str, str, datetime]]:
+def _list_later_corrections(published: PublishedVersion) -> list[tuple[str, str, datetime]]:
     """Return (label, anchor, moment) of the §§ corrected since this version was published."""
     session = db.session()
-    rows = queries.corrected_since(session, one.minutes_version_id, one.published_at)
-    labels = {row["tal"]: row["nummer"] for row in one.data["paragrafer"]}
-    return [(labels[number], domain.anchor(labels[number]), at) for number, at in rows]
+    rows = queries.list_corrected_since(
+        session, published.minutes_version_id, published.published_at
+    )
+    labels = {row["tal"]: row["nummer"] for row in published.data["paragrafer"]}
+    return [
+        (labels[number], domain.build_anchor(labels[number]), corrected_at)
+        for number, corrected_at in rows
+    ]
 
 
-def _unlisted(response: Response) -> Response:
+def _add_noindex(response: Response) -> Response:
     """Ask search engines to keep away from what is not the newest, or is published no longer."""
     response.headers["X-Robots-Tag"] = "noindex"
     return response
@@ -230,52 +252,56 @@ def _unlisted(response: Response) -> Response:
 @requires(PUBLIC)
 def word(year: int, day: date, number: int) -> ViewResponse:
     """Download the masked minutes as a Word file without metadata."""
-    one = queries.one_of(_versions(year, day), number)
-    if _ended(one) is not None:
+    published = queries.get_version_by_number(_list_versions_or_404(year, day), number)
+    if _find_end_date(published) is not None:
         return version(year, day, number)
-    return download_stored(one.word)
+    return download_stored(published.word)
 
 
 @public.get(f"{_VERSION}/protokoll.pdf")
 @requires(PUBLIC)
 def pdf(year: int, day: date, number: int) -> ViewResponse:
     """Download the masked minutes as an accessible PDF; 404 until the worker has made it."""
-    one = queries.one_of(_versions(year, day), number)
-    if _ended(one) is not None:
+    published = queries.get_version_by_number(_list_versions_or_404(year, day), number)
+    if _find_end_date(published) is not None:
         return version(year, day, number)
-    export = queries.public_pdf(db.session(), one)
+    export = queries.find_public_pdf(db.session(), published)
     if export is None or export.file_version is None:
         raise NotFound
-    name = one.word.filename.removesuffix(".docx") + ".pdf"
+    name = published.word.filename.removesuffix(".docx") + ".pdf"
     return download(files.read_content(export.file_version), filename=name, media_type=PDF)
 
 
 _MARK = "string(length=12)"
 
 
-def _meeting(day: date) -> Meeting:
+def _get_attested_meeting(day: date) -> Meeting:
     """Return the meeting of a day with attested minutes; 404 before that (rule O5)."""
-    found = agenda_queries.get_meeting_on(db.session(), day)
-    authorize(PUBLISH_MINUTES, found)
-    if found.state not in ATTESTED:
+    meeting = agenda_queries.get_meeting_on(db.session(), day)
+    authorize(PUBLISH_MINUTES, meeting)
+    if meeting.state not in ATTESTED:
         raise NotFound
-    return found
+    return meeting
 
 
 @pages.get("")
 @requires(PUBLISH_MINUTES)
 def show(day: date) -> ViewResponse:
     """Show what was found in the minutes, what is decided, and what is published."""
-    return _office_page(_meeting(day))
+    return _render_publishing(_get_attested_meeting(day))
 
 
 @pages.post(f"/fynd/<{_MARK}:mark>")
 @requires(PUBLISH_MINUTES)
 def decide(day: date, mark: str) -> ViewResponse:
     """Mask one finding, or leave it visible with a reason."""
-    meeting = _meeting(day)
-    treatment = services.gather(db.session(), meeting.id)
-    finding = db.or_404({domain.mark_of(one.key): one for one in treatment.found}.get(mark))
+    meeting = _get_attested_meeting(day)
+    treatment = services.load_masking_review(db.session(), meeting.id)
+    finding = db.or_404(
+        {domain.hash_finding_key(candidate.key): candidate for candidate in treatment.found}.get(
+            mark
+        )
+    )
     if finding not in treatment.left:
         flash(
             f"Uppgiften i {finding.where} är redan prövad. Ångra beslutet för att ändra det.",
@@ -284,105 +310,114 @@ def decide(day: date, mark: str) -> ViewResponse:
         return redirect_to("disclosure.show", day=day)
     form = VerdictForm.about(finding, mark, sent=True)
     verdict = Verdict.STAND if request.form.get("verdict") == Verdict.STAND else Verdict.MASK
-    if form.run_on_submit(services.decide, meeting_id=meeting.id, key=finding.key, verdict=verdict):
+    if form.run_on_submit(
+        services.decide_finding, meeting_id=meeting.id, key=finding.key, verdict=verdict
+    ):
         return flash_and_redirect(
             f"Beslutet om {finding.where} är registrerat.", "disclosure.show", day=day
         )
-    return _office_page(meeting, verdicts={mark: form})
+    return _render_publishing(meeting, verdicts={mark: form})
 
 
 @pages.post("/maska")
 @requires(PUBLISH_MINUTES)
 def mask(day: date) -> ViewResponse:
     """Mask a passage that a person has chosen."""
-    meeting = _meeting(day)
-    form = HandForm(prefix="hand-")
-    form.offer(services.gather(db.session(), meeting.id).data)
+    meeting = _get_attested_meeting(day)
+    form = ManualMaskForm(prefix="hand-")
+    form.offer(services.load_masking_review(db.session(), meeting.id).data)
     if form.run_on_submit(services.mask_by_hand, meeting_id=meeting.id):
         return flash_and_redirect("Texten är maskad.", "disclosure.show", day=day)
-    return _office_page(meeting, hand=form)
+    return _render_publishing(meeting, hand=form)
 
 
 @pages.post(f"/angra/<{_MARK}:mark>")
 @requires(PUBLISH_MINUTES)
 def undo(day: date, mark: str) -> ViewResponse:
     """Undo a masking decision."""
-    meeting = _meeting(day)
-    held = services.gather(db.session(), meeting.id).held
-    key = next((key for key in held if domain.mark_of(key) == mark), None)
+    meeting = _get_attested_meeting(day)
+    decisions = services.load_masking_review(db.session(), meeting.id).held
+    key = next((key for key in decisions if domain.hash_finding_key(key) == mark), None)
     form = Form()
     if key is None:
         flash("Beslutet är redan ångrat.", "info")
     elif form.validate_on_submit():
-        form.run_service(services.undo, actor=require_actor(), meeting_id=meeting.id, key=key)
+        form.run_service(
+            services.undo_masking_decision, actor=require_actor(), meeting_id=meeting.id, key=key
+        )
         flash("Beslutet är ångrat.", "success")
     return redirect_to("disclosure.show", day=day)
 
 
-def _office_page(
-    meeting: Meeting, *, verdicts: dict[str, Form] | None = None, hand: HandForm | None = None
+def _render_publishing(
+    meeting: Meeting, *, verdicts: dict[str, Form] | None = None, hand: ManualMaskForm | None = None
 ) -> ViewResponse:
     session = db.session()
-    treatment = services.gather(session, meeting.id)
+    treatment = services.load_masking_review(session, meeting.id)
     if hand is None:
-        hand = HandForm(formdata=None, prefix="hand-")
+        hand = ManualMaskForm(formdata=None, prefix="hand-")
         hand.offer(treatment.data)
     forms = verdicts or {}
-    every = [*forms.values(), hand]
-    wrong = next((form for form in every if form.summary_errors), None)
-    published = queries.versions(session, treatment.version.id)
+    all_forms = [*forms.values(), hand]
+    invalid_form = next((form for form in all_forms if form.summary_errors), None)
+    published = queries.list_versions(session, treatment.version.id)
     page = render_template(
         "decisions/public_minutes/publish.html",
         meeting=meeting,
         kind_words=domain.KIND_WORDS,
-        left=[_row(one, forms) for one in treatment.left],
-        decided=_decided(treatment),
+        left=[_build_finding_row(finding, forms) for finding in treatment.left],
+        decided=_list_decided_rows(treatment),
         total=len(treatment.found),
         hand=hand,
         hand_open=bool(hand.summary_errors),
         published=published,
-        exports={one.id: queries.public_pdf(session, one) for one in published[:1]},
+        exports={latest.id: queries.find_public_pdf(session, latest) for latest in published[:1]},
         immediate=minutes.list_immediate_versions(session, meeting.id),
-        newest_is_same=_is_same(published, treatment),
+        newest_is_same=_is_already_published(published, treatment),
         events=audit_log.list_entries(session, treatment.version),
-        wrong=wrong,
+        wrong=invalid_form,
     )
-    return page, 422 if wrong else 200
+    return page, 422 if invalid_form else 200
 
 
-def _is_same(published: list[Any], treatment: services.Treatment) -> bool:
+def _is_already_published(published: list[Any], treatment: services.MaskingReview) -> bool:
     """Say whether what would be published now is what the public reads already."""
-    shown = published and published[0].unpublished_at is None
-    return bool(shown) and published[0].sha256 == treatment.sha256
+    is_live = published and published[0].unpublished_at is None
+    return bool(is_live) and published[0].sha256 == treatment.sha256
 
 
-def _row(one: SecrecyFinding, forms: dict[str, Form]) -> dict[str, Any]:
-    mark = domain.mark_of(one.key)
+def _build_finding_row(finding: SecrecyFinding, forms: dict[str, Form]) -> dict[str, Any]:
+    mark = domain.hash_finding_key(finding.key)
     return {
-        "finding": one,
+        "finding": finding,
         "mark": mark,
-        "form": forms.get(mark) or VerdictForm.about(one, mark, sent=False),
-        "number": one.kind is Kind.PERSONAL_NUMBER,
-        "secret": one.kind is Kind.CONFIDENTIALITY,
+        "form": forms.get(mark) or VerdictForm.about(finding, mark, sent=False),
+        "number": finding.kind is Kind.PERSONAL_NUMBER,
+        "secret": finding.kind is Kind.CONFIDENTIALITY,
     }
 
 
-def _decided(treatment: services.Treatment) -> list[dict[str, Any]]:
+def _list_decided_rows(treatment: services.MaskingReview) -> list[dict[str, Any]]:
     """Return what is decided, findings first in the order of the minutes, then what is by hand."""
-    known = [
-        (one.where, treatment.held[one.key]) for one in treatment.found if one.key in treatment.held
+    on_findings = [
+        (finding.where, treatment.held[finding.key])
+        for finding in treatment.found
+        if finding.key in treatment.held
     ]
-    by_hand = [(domain.where(treatment.data, one.passage.path), one) for one in treatment.by_hand]
-    return [_decision(place, one) for place, one in (*known, *by_hand)]
+    by_hand = [
+        (domain.describe_path(treatment.data, decision.passage.path), decision)
+        for decision in treatment.by_hand
+    ]
+    return [_build_decision_row(place, decision) for place, decision in (*on_findings, *by_hand)]
 
 
-def _decision(place: str, one: Decision) -> dict[str, Any]:
+def _build_decision_row(place: str, decision: Decision) -> dict[str, Any]:
     return {
         "where": place,
-        "decision": one,
-        "masked": one.verdict is Verdict.MASK,
-        "whole": one.passage.whole,
-        "mark": domain.mark_of(one.key),
+        "decision": decision,
+        "masked": decision.verdict is Verdict.MASK,
+        "whole": decision.passage.whole,
+        "mark": domain.hash_finding_key(decision.key),
     }
 
 
@@ -390,26 +425,29 @@ def _decision(place: str, one: Decision) -> dict[str, Any]:
 @requires(PUBLISH_MINUTES)
 def preview(day: date) -> ViewResponse:
     """Show the minutes as the public will read them, and publish them."""
-    meeting = _meeting(day)
+    meeting = _get_attested_meeting(day)
     session = db.session()
-    treatment = services.gather(session, meeting.id)
+    treatment = services.load_masking_review(session, meeting.id)
     form = PublishForm()
     if form.validate_on_submit() and (
-        made := form.run_for_result(
-            services.publish, actor=require_actor(), meeting_id=meeting.id, **form.service_kwargs
+        published := form.run_for_result(
+            services.publish_minutes,
+            actor=require_actor(),
+            meeting_id=meeting.id,
+            **form.service_kwargs,
         )
     ):
-        words = f"Protokollet är publicerat, version {made.number}."
-        return flash_and_redirect(words, "disclosure.show", day=meeting.day)
+        message = f"Protokollet är publicerat, version {published.number}."
+        return flash_and_redirect(message, "disclosure.show", day=meeting.day)
     if request.method == "GET":
-        form.unpublish_on.data = services.default_end(session)
-    versions = queries.versions(session, treatment.version.id)
+        form.unpublish_on.data = services.get_default_unpublish_day(session)
+    versions = queries.list_versions(session, treatment.version.id)
     form.sha256.data, form.withdrawals.data = treatment.sha256, services.count_withdrawals(versions)
     return form.render(
         "decisions/public_minutes/preview.html",
         meeting=meeting,
         left=len(treatment.left),
-        minutes=minutes_markup(treatment.masked),
+        minutes=render_minutes_html(treatment.masked),
         earlier=len(versions),
     )
 
@@ -418,45 +456,49 @@ def preview(day: date) -> ViewResponse:
 @requires(PUBLISH_MINUTES)
 def unpublish(day: date) -> ViewResponse:
     """Ask for a reason and unpublish the minutes."""
-    meeting = _meeting(day)
+    meeting = _get_attested_meeting(day)
     form = UnpublishForm()
-    if form.run_on_submit(services.unpublish, meeting_id=meeting.id):
+    if form.run_on_submit(services.unpublish_meeting, meeting_id=meeting.id):
         return flash_and_redirect(
             "Protokollet är inte längre publicerat.", "disclosure.show", day=day
         )
     return form.render("decisions/public_minutes/unpublish.html", meeting=meeting)
 
 
-_ASKED_FOR = timedelta(days=60)
+_REMINDER_PERIOD = timedelta(days=60)
 """How long after the meeting the office is reminded; nothing compels anybody to publish."""
 
 
-def published_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
+def build_publishing_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
     """Return where the public reads a meeting's minutes, and where the office publishes them."""
     if meeting.state not in ATTESTED:
         return Panel()
-    newest = queries.newest_number(session, meeting.id)
+    newest = queries.find_latest_version_status(session, meeting.id)
     day = meeting.day
-    shown = newest is not None and newest[1] is None
+    is_published = newest is not None and newest[1] is None
     links = []
-    if shown:
-        public = url_for("published.newest", year=day.year, day=day)
-        links.append(PanelLink("Protokollet på webben", public, state="Publicerat", kind="done"))
+    if is_published:
+        public_url = url_for("published.newest", year=day.year, day=day)
+        links.append(
+            PanelLink("Protokollet på webben", public_url, state="Publicerat", kind="done")
+        )
     if actor.may(PUBLISH_MINUTES, meeting):
         text = "Publicering och maskning" if newest else "Publicera protokollet"
-        state, kind = ("", "") if shown else ("Inte publicerat", "coming")
+        state, kind = ("", "") if is_published else ("Inte publicerat", "coming")
         href = url_for("disclosure.show", day=day)
         links.append(PanelLink(text, href, state=state, kind=kind))
     return Panel(heading="Publicering", links=tuple(links)) if links else Panel()
 
 
-def published_decisions(
+def map_published_urls(
     session: Session, cited: Collection[DecisionCited]
 ) -> dict[DecisionCited, str]:
     """Map the cited decisions that are published to their public URLs."""
     if not cited:
         return {}
-    rows = queries.decided(session, [one.record_id for one in cited], clock.today())
+    rows = queries.list_published_decisions(
+        session, [decision.record_id for decision in cited], clock.today()
+    )
     return {
         key: url_for("published.newest", year=row.meeting_on.year, day=row.meeting_on)
         + f"#{row.anchor}"
@@ -465,7 +507,7 @@ def published_decisions(
     }
 
 
-def marked_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+def build_marked_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Warn of §§ that were published before their case was marked as secret (rule O3)."""
     marked_on = case.confidentiality_marked_on
     if marked_on is None or not actor.may(PUBLISH_MINUTES):
@@ -478,13 +520,13 @@ def marked_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
             state="Pröva om den ska maskas",
             kind="warning",
         )
-        for row, label in queries.list_telling_of(session, case.number, clock.today())
+        for row, label in queries.list_paragraphs_mentioning(session, case.number, clock.today())
         if clock.local_date(row.published_at) <= marked_on
     )
     return CasePanel("Publicerat på webben", links)
 
 
-def publishing_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+def list_publishing_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Return the attested minutes that the office may publish, for a while after the meeting."""
     if not actor.may(PUBLISH_MINUTES):
         return []
@@ -494,5 +536,5 @@ def publishing_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
             f"från den {ui.long_date(row.held_on)}",
             url_for("disclosure.show", day=row.held_on),
         )
-        for row in queries.waiting(session, today - _ASKED_FOR)
+        for row in queries.list_awaiting_publication(session, today - _REMINDER_PERIOD)
     ]

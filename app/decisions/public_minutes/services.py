@@ -14,10 +14,10 @@ from app.association.organisation import queries as organisation
 from app.decisions.notice_board.domain import DecisionLine
 from app.decisions.public_minutes import domain, queries
 from app.decisions.public_minutes.documents import (
-    bare_properties,
-    title_of,
-    without_metadata,
-    word_context,
+    build_anonymous_properties,
+    build_word_context,
+    format_title,
+    strip_metadata,
 )
 from app.decisions.public_minutes.domain import (
     Data,
@@ -27,7 +27,7 @@ from app.decisions.public_minutes.domain import (
     Verdict,
     masking,
 )
-from app.decisions.public_minutes.domain.masking import masked
+from app.decisions.public_minutes.domain.masking import apply_masks
 from app.decisions.public_minutes.models import Masking, PublishedParagraph, PublishedVersion
 from app.documents.files import services as files
 from app.documents.files.domain import DOCX
@@ -53,7 +53,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True)
-class Treatment:
+class MaskingReview:
     """Attested minutes being prepared for publication: texts, findings and decisions."""
 
     version: MinutesVersion
@@ -64,7 +64,7 @@ class Treatment:
     @cached_property
     def masked(self) -> Data:
         """What the public would read now."""
-        return masked(self.data, self.held)
+        return apply_masks(self.data, self.held)
 
     @cached_property
     def sha256(self) -> str:
@@ -74,23 +74,23 @@ class Treatment:
     @property
     def left(self) -> list[SecrecyFinding]:
         """The findings that nobody has decided about."""
-        return masking.undecided(self.found, self.held)
+        return masking.list_undecided(self.found, self.held)
 
     @property
     def by_hand(self) -> list[Decision]:
         """The passages that were masked by hand, in the order they were."""
-        known = {one.key for one in self.found}
-        return [one for one in self.held.values() if one.key not in known]
+        finding_keys = {finding.key for finding in self.found}
+        return [decision for decision in self.held.values() if decision.key not in finding_keys]
 
     def finding(self, key: str) -> SecrecyFinding:
         """Return the finding with a key; raises DomainError ``disclosure.unknown``."""
-        for one in self.found:
-            if one.key == key:
-                return one
+        for candidate in self.found:
+            if candidate.key == key:
+                return candidate
         raise DomainError("disclosure.unknown")
 
 
-def gather(session: Session, meeting_id: int) -> Treatment:
+def load_masking_review(session: Session, meeting_id: int) -> MaskingReview:
     """Load a meeting's signed minutes with their findings and masking decisions.
 
     Raises:
@@ -100,19 +100,29 @@ def gather(session: Session, meeting_id: int) -> Treatment:
     if version is None or agenda_queries.get_meeting(session, meeting_id).state not in ATTESTED:
         raise DomainError("disclosure.not_attested")
     frozen = version.file_version.data or {}
-    data = domain.public_data(
-        frozen, signed=_signed(version), corrections=_corrections(session, meeting_id)
+    snapshot = domain.build_public_snapshot(
+        frozen,
+        signed=_list_signatures(version),
+        corrections=_map_correction_sentences(session, meeting_id),
     )
-    marks = queries.marks(session, [data["dnr"], *(one["dnr"] for one in data["paragrafer"])])
-    held = masking.in_force(queries.decisions(session, version.id))
-    return Treatment(
-        version, data, masking.findings(data, marks, queries.list_marked_names(session)), held
+    marks = queries.map_confidentiality_marks(
+        session, [snapshot["dnr"], *(paragraph["dnr"] for paragraph in snapshot["paragrafer"])]
+    )
+    decisions = masking.map_decisions_in_force(queries.list_masking_decisions(session, version.id))
+    return MaskingReview(
+        version,
+        snapshot,
+        masking.list_findings(snapshot, marks, queries.list_marked_names(session)),
+        decisions,
     )
 
 
-def _signed(version: MinutesVersion) -> list[tuple[str, str, str, str]]:
+def _list_signatures(version: MinutesVersion) -> list[tuple[str, str, str, str]]:
     """Return name, role, §§ when they are not all, and day of each signature."""
-    days = {one.person_id: one.attested_on.isoformat() for one in version.attestations}
+    days = {
+        attestation.person_id: attestation.attested_on.isoformat()
+        for attestation in version.attestations
+    }
     rows = (version.file_version.data or {})["underskrifter"]
     return [
         (signer.name, row["roll"], row["paragrafer"], days[signer.person_id])
@@ -120,16 +130,18 @@ def _signed(version: MinutesVersion) -> list[tuple[str, str, str, str]]:
     ]
 
 
-def _corrections(session: Session, meeting_id: int) -> dict[int, list[str]]:
+def _map_correction_sentences(session: Session, meeting_id: int) -> dict[int, list[str]]:
     """Return the rättelser as sentences, by the number of the §."""
-    numbers = queries.paragraph_numbers(session, meeting_id)
-    told: dict[int, list[str]] = {}
+    numbers = queries.map_paragraph_numbers(session, meeting_id)
+    sentences_by_number: dict[int, list[str]] = {}
     for row in corrections.list_meeting_corrections(session, meeting_id):
-        told.setdefault(numbers[row.paragraph_id], []).append(_correction(row))
-    return told
+        sentences_by_number.setdefault(numbers[row.paragraph_id], []).append(
+            _describe_correction(row)
+        )
+    return sentences_by_number
 
 
-def _correction(row: corrections.CorrectionRow) -> str:
+def _describe_correction(row: corrections.CorrectionRow) -> str:
     day = format_day(clock.local_date(row.made_at))
     return (
         f"Rättelse den {day} av {row.made_by}: ”{row.was}” ska vara ”{row.should_be}”. "
@@ -137,7 +149,7 @@ def _correction(row: corrections.CorrectionRow) -> str:
     )
 
 
-_note = audit_log.Recorder("disclosure")
+_record_audit = audit_log.Recorder("disclosure")
 _LOGGED = {
     Verdict.MASK: "maskade {what} i {where} inför publiceringen",
     Verdict.STAND: "lät {what} stå kvar i {where} inför publiceringen",
@@ -145,7 +157,7 @@ _LOGGED = {
 }
 
 
-def decide(
+def decide_finding(
     session: Session,
     *,
     actor: Actor,
@@ -161,11 +173,13 @@ def decide(
         DomainError: ``disclosure.not_attested``, ``disclosure.unknown`` and what
             :func:`check_verdict` raises.
     """
-    treatment = _locked(session, meeting_id)
-    finding = treatment.finding(key)
+    review = _lock_and_load_review(session, meeting_id)
+    finding = review.finding(key)
     masking.check_verdict(finding, verdict, reason=reason, provision=provision)
-    made = Decision(key, finding.kind, verdict, finding.passage, provision.strip(), reason.strip())
-    _write(session, actor, treatment, made, finding.where)
+    decision = Decision(
+        key, finding.kind, verdict, finding.passage, provision.strip(), reason.strip()
+    )
+    _store_decision(session, actor, review, decision, finding.where)
 
 
 def mask_by_hand(
@@ -188,59 +202,63 @@ def mask_by_hand(
         DomainError: ``disclosure.not_attested``; on ``text`` when it does not stand there, on
             ``provision`` when what is secret lacks one, and what :func:`check_words` raises.
     """
-    treatment = _locked(session, meeting_id)
-    found = masking.occurrences(treatment.data, place=place, part=part, text=text)
+    review = _lock_and_load_review(session, meeting_id)
+    passages = masking.find_occurrences(review.data, place=place, part=part, text=text)
     if kind is Kind.CONFIDENTIALITY:
         masking.check_provision(provision)
-    masking.check_words(text.strip(), reason=reason, provision=provision)
-    for passage in found:
+    masking.check_no_leak(text.strip(), reason=reason, provision=provision)
+    for passage in passages:
         key = f"hand:{passage.path}:{passage.start}-{passage.end}"
-        made = Decision(key, kind, Verdict.MASK, passage, provision.strip(), reason.strip())
-        _write(session, actor, treatment, made, domain.where(treatment.data, passage.path))
-    return len(found)
+        decision = Decision(key, kind, Verdict.MASK, passage, provision.strip(), reason.strip())
+        _store_decision(
+            session, actor, review, decision, domain.describe_path(review.data, passage.path)
+        )
+    return len(passages)
 
 
-def undo(session: Session, *, actor: Actor, meeting_id: int, key: str) -> None:
+def undo_masking_decision(session: Session, *, actor: Actor, meeting_id: int, key: str) -> None:
     """Undo a masking decision; versions already published are unchanged.
 
     Raises:
         DomainError: ``disclosure.not_attested``, ``disclosure.unknown``.
     """
-    treatment = _locked(session, meeting_id)
-    held = treatment.held.get(key)
-    if held is None:
+    review = _lock_and_load_review(session, meeting_id)
+    current = review.held.get(key)
+    if current is None:
         raise DomainError("disclosure.unknown")
-    made = Decision(key, held.kind, Verdict.UNDONE, held.passage)
-    _write(session, actor, treatment, made, domain.where(treatment.data, held.passage.path))
+    reversal = Decision(key, current.kind, Verdict.UNDONE, current.passage)
+    _store_decision(
+        session, actor, review, reversal, domain.describe_path(review.data, current.passage.path)
+    )
 
 
-def _locked(session: Session, meeting_id: int) -> Treatment:
+def _lock_and_load_review(session: Session, meeting_id: int) -> MaskingReview:
     """Lock the meeting and load its masking review, so that decisions are serialised."""
     agenda_queries.lock_meeting(session, meeting_id)
-    return gather(session, meeting_id)
+    return load_masking_review(session, meeting_id)
 
 
-def _write(
-    session: Session, actor: Actor, treatment: Treatment, made: Decision, place: str
+def _store_decision(
+    session: Session, actor: Actor, review: MaskingReview, decision: Decision, place: str
 ) -> None:
     session.add(
         Masking(
-            minutes_version_id=treatment.version.id,
-            key=made.key,
-            kind=made.kind,
-            verdict=made.verdict,
-            path=made.passage.path,
-            starts_at=made.passage.start,
-            ends_at=made.passage.end,
-            provision=made.provision,
-            reason=made.reason,
+            minutes_version_id=review.version.id,
+            key=decision.key,
+            kind=decision.kind,
+            verdict=decision.verdict,
+            path=decision.passage.path,
+            starts_at=decision.passage.start,
+            ends_at=decision.passage.end,
+            provision=decision.provision,
+            reason=decision.reason,
             decided_at=clock.now(),
             decided_by=actor.name,
         )
     )
-    sentence = _LOGGED[made.verdict].format(what=domain.IN_THE_LOG[made.kind], where=place)
-    details = {"kind": made.kind, "provision": made.provision, "reason": made.reason}
-    _note(session, actor, treatment.version, made.verdict, sentence, **details)
+    sentence = _LOGGED[decision.verdict].format(what=domain.LOG_LABELS[decision.kind], where=place)
+    details = {"kind": decision.kind, "provision": decision.provision, "reason": decision.reason}
+    _record_audit(session, actor, review.version, decision.verdict, sentence, **details)
 
 
 decided_in: Hook[[Session, queries.NewestRow], tuple[DecisionLine, ...]] = Hook()
@@ -250,14 +268,14 @@ REPLACED = "Ersatt av version {number}, som maskar mer."
 ENDED = "Tiden för publiceringen har gått ut."
 
 
-def default_end(session: Session) -> date | None:
+def get_default_unpublish_day(session: Session) -> date | None:
     """Return the default unpublish day for minutes published today; None for never."""
-    return domain.last_day_default(
+    return domain.compute_unpublish_day(
         clock.today(), organisation.get_charter(session).published_months
     )
 
 
-def publish(
+def publish_minutes(
     session: Session,
     *,
     actor: Actor,
@@ -277,195 +295,214 @@ def publish(
             ``disclosure.number_left``, ``disclosure.changed``, ``disclosure.same``,
             ``disclosure.withdrawn``; on ``unpublish_on`` when the day has passed.
     """
-    treatment = _locked(session, meeting_id)
-    masking.check_publishable(treatment.masked, treatment.found, treatment.held)
-    if treatment.sha256 != sha256:
+    review = _lock_and_load_review(session, meeting_id)
+    masking.check_publishable(review.masked, review.found, review.held)
+    if review.sha256 != sha256:
         raise DomainError("disclosure.changed")
     if unpublish_on is not None and unpublish_on <= clock.today():
         raise DomainError("disclosure.past", field="unpublish_on")
-    earlier = queries.versions(session, treatment.version.id)
+    earlier = queries.list_versions(session, review.version.id)
     if earlier and earlier[0].unpublished_at is None and earlier[0].sha256 == sha256:
         raise DomainError("disclosure.same")
     if count_withdrawals(earlier) != withdrawals:
         raise DomainError("disclosure.withdrawn")
-    made = _make(session, actor, treatment, earlier, unpublish_on)
-    for one in earlier:
-        if one.unpublished_at is None and masking.hides_more(one.data, made.data):
-            _take_away(one, actor, REPLACED.format(number=made.number))
-    return made
+    published = _create_version(session, actor, review, earlier, unpublish_on)
+    for older in earlier:
+        if older.unpublished_at is None and masking.hides_more(older.data, published.data):
+            _mark_unpublished(older, actor, REPLACED.format(number=published.number))
+    return published
 
 
 def count_withdrawals(versions: Sequence[PublishedVersion]) -> int:
     return sum(version.unpublished_at is not None for version in versions)
 
 
-def _make(
+def _create_version(
     session: Session,
     actor: Actor,
-    treatment: Treatment,
+    review: MaskingReview,
     earlier: Sequence[PublishedVersion],
     unpublish_on: date | None,
 ) -> PublishedVersion:
-    data, number = treatment.masked, len(earlier) + 1
-    word = _word(session, actor, data, number, earlier)
-    held = treatment.version.meeting
-    made = PublishedVersion(
-        minutes_version_id=treatment.version.id,
+    snapshot, number = review.masked, len(earlier) + 1
+    word = _store_word_file(session, actor, snapshot, number, earlier)
+    meeting = review.version.meeting
+    published = PublishedVersion(
+        minutes_version_id=review.version.id,
         number=number,
         supersedes_id=earlier[0].id if earlier else None,
-        body_name=data["organ"],
-        meeting_on=held.held_on,
-        paragraphs=data["paragrafspann"],
-        data=data,
-        sha256=treatment.sha256,
+        body_name=snapshot["organ"],
+        meeting_on=meeting.held_on,
+        paragraphs=snapshot["paragrafspann"],
+        data=snapshot,
+        sha256=review.sha256,
         word_id=word.id,
         published_at=clock.now(),
         published_by=actor.name,
         unpublish_on=unpublish_on,
-        published_paragraphs=_paragraphs(data),
+        published_paragraphs=_build_search_rows(snapshot),
     )
-    session.add(made)
+    session.add(published)
     session.flush()
     sealing.request_pdf(session, source=word, sealed=True)
     sentence = f"publicerade protokollet, version {number}"
-    _note(
+    _record_audit(
         session,
         actor,
-        held,
+        meeting,
         "published",
         sentence,
-        published_version_id=made.id,
-        sha256=made.sha256,
+        published_version_id=published.id,
+        sha256=published.sha256,
     )
-    return made
+    return published
 
 
-def _word(
+def _store_word_file(
     session: Session,
     actor: Actor,
-    data: Data,
+    snapshot: Data,
     number: int,
     earlier: Sequence[PublishedVersion],
 ) -> FileVersion:
     """Store the masked minutes as Word, without metadata."""
-    context = word_context(data, number=number, published_on=clock.today())
-    filled = files.render_document(session, PUBLICERAT_PROTOKOLL, context, bare_properties(data))
-    title = title_of(data)
+    context = build_word_context(snapshot, number=number, published_on=clock.today())
+    rendered = files.render_document(
+        session, PUBLICERAT_PROTOKOLL, context, build_anonymous_properties(snapshot)
+    )
+    title = format_title(snapshot)
     return files.store(
         session,
         actor=actor,
         kind=PUBLICERAT_PROTOKOLL.name,
         title=f"{title}, publicerat",
-        filename=f"protokoll-{data['datum']}-version-{number}.docx",
+        filename=f"protokoll-{snapshot['datum']}-version-{number}.docx",
         media_type=DOCX,
-        content=without_metadata(filled.content, title=title),
+        content=strip_metadata(rendered.content, title=title),
         after=earlier[0].word if earlier else None,
     )
 
 
-def _paragraphs(data: Data) -> list[PublishedParagraph]:
+def _build_search_rows(snapshot: Data) -> list[PublishedParagraph]:
     return [
         PublishedParagraph(
-            position=at,
-            label=one["nummer"],
-            anchor=domain.anchor(one["nummer"]),
-            heading=one["rubrik"],
-            text=domain.plain(one),
+            position=position,
+            label=paragraph["nummer"],
+            anchor=domain.build_anchor(paragraph["nummer"]),
+            heading=paragraph["rubrik"],
+            text=domain.build_search_text(paragraph),
         )
-        for at, one in enumerate(data["paragrafer"])
+        for position, paragraph in enumerate(snapshot["paragrafer"])
     ]
 
 
-def unpublish(session: Session, *, actor: Actor, meeting_id: int, reason: str) -> None:
+def unpublish_meeting(session: Session, *, actor: Actor, meeting_id: int, reason: str) -> None:
     """Unpublish every version of a meeting's minutes, with a reason.
 
     Raises:
         DomainError: ``disclosure.not_attested``, ``disclosure.not_published``; on ``reason``.
     """
-    version = _locked(session, meeting_id).version
-    shown = [one for one in queries.versions(session, version.id) if one.unpublished_at is None]
-    if not shown:
+    version = _lock_and_load_review(session, meeting_id).version
+    live_versions = [
+        published
+        for published in queries.list_versions(session, version.id)
+        if published.unpublished_at is None
+    ]
+    if not live_versions:
         raise DomainError("disclosure.not_published")
     if not reason.strip():
         raise DomainError("disclosure.no_unpublish_reason", field="reason")
-    for one in shown:
-        _take_away(one, actor, reason.strip())
-    _note_unpublished(session, actor, shown[0], f"avpublicerade protokollet: {reason.strip()}")
+    for published in live_versions:
+        _mark_unpublished(published, actor, reason.strip())
+    _record_unpublished(
+        session, actor, live_versions[0], f"avpublicerade protokollet: {reason.strip()}"
+    )
 
 
 def list_titles_for_case(session: Session, case: Case) -> list[str]:
     return [
         f"{row.body_name} den {format_day(row.meeting_on)}, {label}"
-        for row, label in queries.list_telling_of(session, case.number, clock.today())
+        for row, label in queries.list_paragraphs_mentioning(session, case.number, clock.today())
     ]
 
 
 def unpublish_for_case(session: Session, actor: Actor, case: Case) -> None:
     """Unpublish the minutes that mention a case; republishing asks about its mark."""
-    paragraphs = queries.list_telling_of(session, case.number, clock.today())
+    paragraphs = queries.list_paragraphs_mentioning(session, case.number, clock.today())
     reason = f"Ärende {case.number} har fått en sekretessmarkering."
     for meeting_id in sorted({row.meeting_id for row, _ in paragraphs}):
-        unpublish(session, actor=actor, meeting_id=meeting_id, reason=reason)
+        unpublish_meeting(session, actor=actor, meeting_id=meeting_id, reason=reason)
 
 
-def unpublish_ended(session: Session) -> None:
+def unpublish_expired(session: Session) -> None:
     """Unpublish the versions whose period has ended. A periodic task of the worker."""
-    for one in queries.ended(session, clock.today()):
-        _take_away(one, None, ENDED)
-        _note_unpublished(
-            session, None, one, f"avpublicerade protokollet, version {one.number}: tiden är ute"
+    for version in queries.list_expired_versions(session, clock.today()):
+        _mark_unpublished(version, None, ENDED)
+        _record_unpublished(
+            session,
+            None,
+            version,
+            f"avpublicerade protokollet, version {version.number}: tiden är ute",
         )
 
 
 def seal_published(session: Session) -> None:
     """Have a sealed PDF made of what was published without one; run by the worker."""
-    for one in queries.unsealed(session):
-        sealing.request_pdf(session, source=one.word, sealed=True)
+    for version in queries.list_unsealed_versions(session):
+        sealing.request_pdf(session, source=version.word, sealed=True)
 
 
-def _take_away(one: PublishedVersion, actor: Actor | None, reason: str) -> None:
-    one.unpublished_at = clock.now()
-    one.unpublished_by = actor.name if actor else audit_log.SYSTEM_NAME
-    one.unpublish_reason = reason
+def _mark_unpublished(version: PublishedVersion, actor: Actor | None, reason: str) -> None:
+    version.unpublished_at = clock.now()
+    version.unpublished_by = actor.name if actor else audit_log.SYSTEM_NAME
+    version.unpublish_reason = reason
 
 
-def _note_unpublished(
-    session: Session, actor: Actor | None, one: PublishedVersion, sentence: str
+def _record_unpublished(
+    session: Session, actor: Actor | None, version: PublishedVersion, sentence: str
 ) -> None:
-    meeting = one.minutes_version.meeting
-    _note(session, actor, meeting, "unpublished", sentence, published_version_id=one.id)
+    meeting = version.minutes_version.meeting
+    _record_audit(session, actor, meeting, "unpublished", sentence, published_version_id=version.id)
 
 
 def verify_published(session: Session) -> list[Verification]:
     """Verify every version ever published against its hash and the audit log."""
-    logged = queries.logged(session)
-    every = queries.every(session)
-    found = [Fault(_place(one), said) for one in every for said in _faults(session, one, logged)]
-    there = {one.id for one in every}
-    found += [
-        Fault(f"published_version {one}", "Loggen nämner en publicerad version som inte finns.")
-        for one in sorted(logged.keys() - there)
+    logged = queries.map_logged_hashes(session)
+    versions = queries.list_all_versions(session)
+    faults = [
+        Fault(_format_location(version), problem)
+        for version in versions
+        for problem in _iter_problems(session, version, logged)
     ]
-    return [Verification(f"{len(every)} publicerade versioner", tuple(found))]
+    existing_ids = {version.id for version in versions}
+    faults += [
+        Fault(
+            f"published_version {version_id}", "Loggen nämner en publicerad version som inte finns."
+        )
+        for version_id in sorted(logged.keys() - existing_ids)
+    ]
+    return [Verification(f"{len(versions)} publicerade versioner", tuple(faults))]
 
 
-def _place(one: PublishedVersion) -> str:
-    return f"published_version {one.id}"
+def _format_location(version: PublishedVersion) -> str:
+    return f"published_version {version.id}"
 
 
-def _faults(session: Session, one: PublishedVersion, logged: dict[int, str]) -> Iterator[str]:
-    own = masking.snapshot_sha256(one.data)
-    if own != one.sha256:
+def _iter_problems(
+    session: Session, version: PublishedVersion, logged: dict[int, str]
+) -> Iterator[str]:
+    actual_sha256 = masking.snapshot_sha256(version.data)
+    if actual_sha256 != version.sha256:
         yield "Texten har ändrats sedan den publicerades."
-    if one.id not in logged:
+    if version.id not in logged:
         yield "Loggen nämner inte publiceringen."
-    elif logged[one.id] != own:
+    elif logged[version.id] != actual_sha256:
         yield "Texten är en annan än den som loggen säger publicerades."
-    shown = {row.anchor: row.text for row in one.published_paragraphs}
-    if shown != {row.anchor: row.text for row in _paragraphs(one.data)}:
+    search_texts = {row.anchor: row.text for row in version.published_paragraphs}
+    if search_texts != {row.anchor: row.text for row in _build_search_rows(version.data)}:
         yield "Sökindexet stämmer inte med den publicerade texten."
-    if masking.numbers_left(one.data):
-        ever = queries.decisions(session, one.minutes_version_id)
-        stood = {row.key: row for row in ever if row.verdict is Verdict.STAND}
-        for place in masking.numbers_left(one.data, stood.values()):
+    if masking.list_remaining_personal_numbers(version.data):
+        decisions = queries.list_masking_decisions(session, version.minutes_version_id)
+        cleared = {row.key: row for row in decisions if row.verdict is Verdict.STAND}
+        for place in masking.list_remaining_personal_numbers(version.data, cleared.values()):
             yield f"Något som liknar ett personnummer står i {place}."

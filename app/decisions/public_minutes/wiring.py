@@ -21,15 +21,15 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.public)
     app.register_blueprint(routes.pages)
-    worker.periodic_tasks.subscribe(services.unpublish_ended)
+    worker.periodic_tasks.subscribe(services.unpublish_expired)
     worker.periodic_tasks.subscribe(services.seal_published)
     audit_chain.verifications.subscribe(services.verify_published)
-    workspace_panels.subscribe(routes.published_panel)
-    case_panels.subscribe(routes.marked_panel)
+    workspace_panels.subscribe(routes.build_publishing_panel)
+    case_panels.subscribe(routes.build_marked_case_panel)
     published_minutes.subscribe(services.list_titles_for_case)
     unpublish_minutes.subscribe(services.unpublish_for_case)
-    decisions_published.subscribe(routes.published_decisions)
-    hooks.tasks.subscribe(routes.publishing_tasks)
+    decisions_published.subscribe(routes.map_published_urls)
+    hooks.tasks.subscribe(routes.list_publishing_tasks)
     menu.add_item(
         app,
         menu.PUBLIC_PAGES,

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.decisions.extracts import queries as extracts_queries
 from app.decisions.extracts import services as extracts
-from app.decisions.extracts.domain import Way
+from app.decisions.extracts.domain import DeliveryMethod
 from app.decisions.public_minutes import services as public_minutes
 from app.decisions.public_minutes.domain import Kind
 from app.devtools import seed_people
@@ -41,14 +41,17 @@ _ERROR = CorrectionRequest.of(
     "Siffrorna kastades om när protokollet skrevs. I årsredovisningen står 221 000 kr.",
 )
 # What each recipient of the plan of meetings gets; the one who is not named here still waits.
-_SENT: dict[str, tuple[Way, str]] = {
-    "Norsjö kommun": (Way.MAIL, "osten@klubba.example"),
-    "Region Västerbotten": (Way.MAIL, "karin@klubba.example"),
+_SENT: dict[str, tuple[DeliveryMethod, str]] = {
+    "Norsjö kommun": (DeliveryMethod.MAIL, "osten@klubba.example"),
+    "Region Västerbotten": (DeliveryMethod.MAIL, "karin@klubba.example"),
     "Förbundets revisorer": (
-        Way.LETTER,
+        DeliveryMethod.LETTER,
         "Förbundets revisorer, Skellefteå kommun, 931 85 Skellefteå",
     ),
-    "Samverkansteamet i Norsjö": (Way.LETTER, "Samverkansteamet, Storgatan 67, 935 81 Norsjö"),
+    "Samverkansteamet i Norsjö": (
+        DeliveryMethod.LETTER,
+        "Samverkansteamet, Storgatan 67, 935 81 Norsjö",
+    ),
 }
 _POSTED = "Förbundets revisorer"
 
@@ -84,11 +87,11 @@ def _office_day(player: Player, meeting: Meeting, after: timedelta) -> AbstractC
 def _show(player: Player, meeting: Meeting) -> None:
     """Publish the current minutes; old ones stay until they are unpublished."""
     session = player.session
-    end = public_minutes.default_end(session)
-    public_minutes.publish(
+    end = public_minutes.get_default_unpublish_day(session)
+    public_minutes.publish_minutes(
         **player.cast.office,
         meeting_id=meeting.id,
-        sha256=public_minutes.gather(session, meeting.id).sha256,
+        sha256=public_minutes.load_masking_review(session, meeting.id).sha256,
         unpublish_on=end if end is not None and end > player.today else None,
     )
 
@@ -142,18 +145,18 @@ def _send(player: Player, meeting: Meeting) -> None:
         if row.number is not None and row.heading == ITEMS["meeting_plan"].heading
     ]
     with at(_attested_on(player, meeting), 13):
-        extracts.send(
+        extracts.send_extracts(
             **player.cast.office,
             meeting_id=meeting.id,
             numbers=numbers,
             choices=[
                 extracts.Choice((line.id,), *_SENT[line.name])
-                for line in extracts_queries.recipients(session, meeting.id)
+                for line in extracts_queries.list_recipients(session, meeting.id)
                 if line.name in _SENT
             ],
         )
         player.mail_has_left()
-        for line in extracts_queries.recipients(session, meeting.id):
+        for line in extracts_queries.list_recipients(session, meeting.id):
             if line.name == _POSTED and line.dispatch_id is not None:
                 extracts.register_posted(
                     **player.cast.office,

@@ -35,7 +35,7 @@ def happen(cast: Cast, meeting: Meeting, days: int) -> None:
         _vote(cast, meeting)
     if days in _COMMISSIONED:
         item, what, due_in = _COMMISSIONED[days]
-        assignments.give(
+        assignments.give_commission(
             **cast.on(meeting),
             paragraph_id=paragraph_of(cast, meeting, item).id,
             what=what,

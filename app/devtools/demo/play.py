@@ -249,7 +249,9 @@ class Player:
 
     def post(self, meeting: Meeting, paragraph_id: int | None = None) -> None:
         """Put the notice, or that of one §, up on the members' boards."""
-        for board in notice_board_queries.missing_boards(self.session, meeting.id, paragraph_id):
+        for board in notice_board_queries.list_missing_boards(
+            self.session, meeting.id, paragraph_id
+        ):
             notice_board.register_posting(
                 **self.cast.office,
                 meeting_id=meeting.id,
@@ -260,8 +262,8 @@ class Player:
 
     def take_down(self, _meeting: Meeting) -> None:
         """Take down everything that has hung for the whole appeal period."""
-        notice_board.take_down_due(self.session)
-        for posting in notice_board_queries.still_up(self.session):
+        notice_board.take_down_due_notices(self.session)
+        for posting in notice_board_queries.list_active_postings(self.session):
             if posting.take_down_on <= clock.today():
                 notice_board.register_taken_down(
                     **self.cast.office,

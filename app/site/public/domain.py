@@ -5,7 +5,7 @@ from datetime import date, timedelta
 from typing import Any, NamedTuple
 
 from app.decisions.notice_board.domain import AppealPeriod
-from app.decisions.public_minutes.domain import MASK, anchor, plain
+from app.decisions.public_minutes.domain import MASK, build_anchor, build_search_text
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationOutcome
 from app.funding.rulings.domain import open_data
@@ -66,7 +66,7 @@ def awards_in(paragraph: Mapping[str, Any], awards: Iterable[Award]) -> list[Awa
 
     The application still holds what was masked in the §, and that must not leak.
     """
-    text = _flat(plain(paragraph))
+    text = _flat(build_search_text(paragraph))
 
     def tells(ore: int) -> bool:
         return not MASK.search(text) or open_data.amount_stands(ore, text)
@@ -141,4 +141,4 @@ def appeal(period: AppealPeriod | None, today: date, *, written: str) -> Appeal:
 
 def place_of(label: str) -> str:
     """Return a §'s URL slug: "62" for "§ 62", "63-2026" for "§ 63/2026"."""
-    return anchor(label).removeprefix("p-")
+    return build_anchor(label).removeprefix("p-")

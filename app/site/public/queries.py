@@ -16,7 +16,7 @@ from app.association.register.domain.wording import format_as_subclause
 from app.association.register.models import Case, RecordFile
 from app.decisions.notice_board.models import Posting
 from app.decisions.public_minutes.models import PublishedVersion
-from app.decisions.public_minutes.queries import shown
+from app.decisions.public_minutes.queries import is_currently_published
 from app.funding.applications import domain
 from app.funding.applications.domain.changes import TOPIC_WORDS, Topic
 from app.funding.applications.models import Application, Submission
@@ -193,7 +193,7 @@ def noticed(session: Session, postings: Collection[int], today: date) -> list[No
             Meeting.day.label("meeting_on"),
             Posting.paragraphs,
             MinutesVersion.paragraph_id.is_not(None).label("immediate"),
-            _published(shown(today)),
+            _published(is_currently_published(today)),
         )
         .join(MinutesVersion, MinutesVersion.id == Posting.minutes_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)

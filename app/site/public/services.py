@@ -13,7 +13,7 @@ from app.association.accounts.domain import normalize_email
 from app.association.accounts.services import quotas
 from app.association.organisation import queries as organisation
 from app.decisions.notice_board import queries as notice_board
-from app.decisions.notice_board.services.proving import board_address
+from app.decisions.notice_board.services.proving import get_board_url
 from app.kernel.core import clock, settings
 from app.kernel.core.errors import DomainError, LimitReached
 from app.kernel.database import db
@@ -96,13 +96,15 @@ def queue_letters(session: Session) -> None:
     waiting = queries.behind(session)
     if not waiting:
         return
-    notices = sorted(notice_board.notices(session, clock.today()), key=lambda one: one.posted_at)
+    notices = sorted(
+        notice_board.list_public_notices(session, clock.today()), key=lambda one: one.posted_at
+    )
     name = organisation.get_association(session).name
     for one in waiting:
         since = one.told_until or clock.now()
         for notice in notices:
             if notice.posted_at > since:
-                address = f"{board_address()}/{notice.id}"
+                address = f"{get_board_url()}/{notice.id}"
                 notifications.queue_notice(
                     session, one, notice, address=address, link=_link(one), association=name
                 )

@@ -167,7 +167,7 @@ def list_decisions(session: Session, case_id: int) -> list[Decision]:
             decision.ground,
             tuple(decision.clauses),
         )
-        for decision in delegated.of_case(session, case_id)
+        for decision in delegated.list_for_case(session, case_id)
     ]
     signed = select(Paragraph, Record).join(Record, Record.id == Paragraph.record_id)
     decisions += [

@@ -35,9 +35,9 @@ def asked(session: Session) -> None:
         deadline=kernel_clock.today() + timedelta(days=7),
         considered=True,
     )
-    made = services.prepare(session, actor=director, facts=facts)
-    services.send(session, actor=director, decision_id=made.id, nobody_recused=True)
-    services.answer(
+    made = services.create_question(session, actor=director, facts=facts)
+    services.send_question(session, actor=director, decision_id=made.id, nobody_recused=True)
+    services.record_answer(
         session,
         actor=actor_for(world.vice_chair),
         decision_id=made.id,

@@ -181,7 +181,7 @@ def in_the_worker(app, watched_from=None):
             now = kernel_clock.now()
             session.add(BoardWatch(first_seen_at=watched_from, last_seen_at=now))
             session.flush()
-        notice_board.take_down_due(session)
+        notice_board.take_down_due_notices(session)
 
 
 def the_year_is_archived(app, helena, folder):

@@ -37,7 +37,7 @@ def late_commissions(session: Session) -> None:
     actor, meeting = cycle.office(world), cycle.drafted(session, world)
     first = cycle.facts(session, meeting).paragraphs[-1]
     given = {"what": "ta fram en plan", "to_words": "kansliet", "due_on": date(2017, 1, 31)}
-    services.give(session, actor=actor, meeting=meeting, paragraph_id=first.id, **given)
+    services.give_commission(session, actor=actor, meeting=meeting, paragraph_id=first.id, **given)
     version = freezing.freeze_minutes(session, actor=actor, meeting=meeting)
     for user in cycle.signers(world):
         cycle.sign(session, meeting, version, user)

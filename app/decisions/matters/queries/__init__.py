@@ -70,8 +70,8 @@ def list_case_ids(session: Session) -> Sequence[int]:
 
 def list_locked_meetings(session: Session) -> Sequence[int]:
     """List the ids of the meetings whose minutes, or some § of them, are locked."""
-    holding = select(MinutesVersion.meeting_id).where(MinutesVersion.voided_at.is_(None))
-    return session.scalars(holding.distinct().order_by(MinutesVersion.meeting_id)).all()
+    statement = select(MinutesVersion.meeting_id).where(MinutesVersion.voided_at.is_(None))
+    return session.scalars(statement.distinct().order_by(MinutesVersion.meeting_id)).all()
 
 
 def is_imported(session: Session, meeting_id: int) -> bool:

@@ -48,12 +48,14 @@ def find_paragraph_url(session: Session, case_id: int | None) -> str | None:
             "minutes.edit", day=meeting.day, oppen=paragraph.position, _anchor="ruling_verdict"
         )
     signed = [
-        s for s in queries.list_signed(session, matter.case_id) if matter.is_decided_by(s.body_id)
+        candidate
+        for candidate in queries.list_signed(session, matter.case_id)
+        if matter.is_decided_by(candidate.body_id)
     ]
-    return _signed_url(session, signed[-1]) if signed else None
+    return _build_signed_url(session, signed[-1]) if signed else None
 
 
-def _signed_url(session: Session, signed: DecisionRecorded) -> str | None:
+def _build_signed_url(session: Session, signed: DecisionRecorded) -> str | None:
     if signed.paragraph_id is None:
         return None
     paragraph = minutes.get_paragraph(session, signed.paragraph_id)
@@ -65,11 +67,11 @@ def _signed_url(session: Session, signed: DecisionRecorded) -> str | None:
     return url_for("minutes.immediate", day=meeting.day, number=paragraph.number)
 
 
-def redirect_to_paragraph(case_id: int | None, otherwise: str) -> ViewResponse:
+def redirect_to_paragraph(case_id: int | None, fallback_url: str) -> ViewResponse:
     """Redirect a decision page URL from releases 1 and 2 to the matter's §."""
     if request.method == "POST":
         flash("Inget är sparat. Beslutet anges numera i paragrafen.", "warning")
-    return make_response(redirect(find_paragraph_url(db.session(), case_id) or otherwise, 303))
+    return make_response(redirect(find_paragraph_url(db.session(), case_id) or fallback_url, 303))
 
 
 @pages.route("/<int:record_id>", methods=GET_POST)
@@ -77,9 +79,9 @@ def redirect_to_paragraph(case_id: int | None, otherwise: str) -> ViewResponse:
 def ruling(case_id: int, record_id: int) -> ViewResponse:
     """Show a signed § beside its ruling, and let the office state one."""
     session, actor = db.session(), require_actor()
-    matter, signed = _load(case_id, record_id)
-    waiting = next(iter(queries.list_unconfirmed(session, record_id)), None)
-    stated = MatterRuling.from_json(waiting.content) if waiting else None
+    matter, signed = _load_signed_matter(case_id, record_id)
+    unconfirmed = next(iter(queries.list_unconfirmed(session, record_id)), None)
+    stated = MatterRuling.from_json(unconfirmed.content) if unconfirmed else None
     in_effect = matter.find_ruling_in_effect(record_id)
     no_ruling = "Avgör inte ärendet" if stating.is_awaiting(matter, signed) else ""
     fields = RulingFields(matter, signed.meeting_on, stated, base=in_effect, no_ruling=no_ruling)
@@ -87,29 +89,31 @@ def ruling(case_id: int, record_id: int) -> ViewResponse:
     form = StateRulingForm.with_fields(fields.fields, data=replace(fields, no_ruling="").data)
     if request.method == "POST":
         authorize(STATE_RULING, None)
-    if form.validate_on_submit() and form.run_service(_state, form, signed):
-        sentence = "Beslutet är angivet. Det gäller när en annan person har bekräftat det."
-        return flash_and_redirect(sentence, "matters.ruling", case_id=case_id, record_id=record_id)
+    if form.validate_on_submit() and form.run_service(_state_ruling_from_form, form, signed):
+        message = "Beslutet är angivet. Det gäller när en annan person har bekräftat det."
+        return flash_and_redirect(message, "matters.ruling", case_id=case_id, record_id=record_id)
     return form.render(
         "decisions/matters/ruling.html",
         matter=matter,
         signed=signed,
         frozen=find_frozen_row(session, signed.paragraph_id),
-        signed_url=_signed_url(session, signed),
+        signed_url=_build_signed_url(session, signed),
         corrections=corrections.list_paragraph_notes(session, [signed.paragraph_id or 0]),
         in_effect=in_effect,
-        history=[r for r in queries.list_applied(session, case_id) if r.record_id == record_id],
-        waiting=waiting,
+        history=[
+            row for row in queries.list_applied(session, case_id) if row.record_id == record_id
+        ],
+        waiting=unconfirmed,
         stated=stated,
         obstacle=_find_obstacle(matter, signed),
         may_state=actor.may(STATE_RULING),
-        may_confirm=waiting
+        may_confirm=unconfirmed
         and actor.may(CONFIRM_RULING)
-        and waiting.stated_by_id != actor.person_id,
+        and unconfirmed.stated_by_id != actor.person_id,
     )
 
 
-def _load(case_id: int, record_id: int) -> tuple[Matter, DecisionRecorded]:
+def _load_signed_matter(case_id: int, record_id: int) -> tuple[Matter, DecisionRecorded]:
     session = db.session()
     matter, signed = stating.load_signed(session, case_id, record_id)
     if signed.paragraph_id is not None:
@@ -118,7 +122,9 @@ def _load(case_id: int, record_id: int) -> tuple[Matter, DecisionRecorded]:
     return matter, signed
 
 
-def _state(session: Session, form: StateRulingForm, signed: DecisionRecorded) -> None:
+def _state_ruling_from_form(
+    session: Session, form: StateRulingForm, signed: DecisionRecorded
+) -> None:
     if not form.ruling.is_answered:
         raise DomainError("decision.no_verdict", field="ruling_verdict")
     actor, stated = require_actor(), form.ruling.read(form)
@@ -141,18 +147,18 @@ def _find_obstacle(matter: Matter, signed: DecisionRecorded) -> str:
 @requires(CONFIRM_RULING)
 def confirm(case_id: int, record_id: int) -> ViewResponse:
     """Confirm the stated ruling that the page showed."""
-    _load(case_id, record_id)
-    where = {"case_id": case_id, "record_id": record_id}
+    _load_signed_matter(case_id, record_id)
+    ids = {"case_id": case_id, "record_id": record_id}
     try:
         with db.transaction() as session:
             ruling_id = request.form.get("ruling", 0, type=int)
-            stating.confirm_ruling(session, actor=require_actor(), ruling_id=ruling_id, **where)
+            stating.confirm_ruling(session, actor=require_actor(), ruling_id=ruling_id, **ids)
     except DomainError as error:
         flash(format_error(error), "error")
     else:
         audit.recheck_case(case_id)
         flash("Beslutet är bekräftat och gäller nu.", "success")
-    return redirect_to("matters.ruling", **where)
+    return redirect_to("matters.ruling", **ids)
 
 
 def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:

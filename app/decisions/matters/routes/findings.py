@@ -29,7 +29,7 @@ from app.meetings.minutes.domain.terms import label_to_anchor
 pages = Blueprint("findings", __name__, url_prefix="/sammantraden/beslut/kontroll")
 
 
-def _group(rows: Iterable[DecisionFinding]) -> list[list[DecisionFinding]]:
+def _group_by_paragraph(rows: Iterable[DecisionFinding]) -> list[list[DecisionFinding]]:
     groups: dict[object, list[DecisionFinding]] = {}
     for row in rows:
         groups.setdefault((row.case_id, row.paragraph_id, row.closed_at), []).append(row)
@@ -42,8 +42,8 @@ def index() -> ViewResponse:
     session = db.session()
     return render_template(
         "decisions/matters/findings.html",
-        open_groups=_group(queries.list_open(session)),
-        closed_groups=_group(queries.list_closed(session)),
+        open_groups=_group_by_paragraph(queries.list_open(session)),
+        closed_groups=_group_by_paragraph(queries.list_closed(session)),
     )
 
 
@@ -71,15 +71,20 @@ def review(key: str) -> ViewResponse:
     form.shown.data = " ".join(row.key for row in open_rows)
     matter = find_matter(session, first.case_id)
     candidates = list_signed(session, matter.case_id) if matter else []
-    signed = next((each for each in candidates if each.paragraph_id == first.paragraph_id), None)
+    signed = next(
+        (candidate for candidate in candidates if candidate.paragraph_id == first.paragraph_id),
+        None,
+    )
     effects = matter.list_effects() if matter else []
-    own = [each for each in effects if signed and each.record_id == signed.record_id]
+    paragraph_effects = [
+        candidate for candidate in effects if signed and candidate.record_id == signed.record_id
+    ]
     paragraph = queries.find_paragraph(session, first)
     return form.render(
         "decisions/matters/finding.html",
         finding=first,
         open_rows=open_rows,
-        closed_groups=_group(row for row in rows if row.closed_at),
+        closed_groups=_group_by_paragraph(row for row in rows if row.closed_at),
         matter=matter,
         signed=signed,
         paragraph=paragraph,
@@ -87,9 +92,9 @@ def review(key: str) -> ViewResponse:
         corrections=corrections.list_paragraph_notes(session, [first.paragraph_id or 0]),
         paragraph_url=paragraph
         and _build_url(session, paragraph.meeting_id, paragraph.number, signed),
-        effect=next(iter(own or effects), None),
+        effect=next(iter(paragraph_effects or effects), None),
         obstacle=_find_obstacle(matter, signed) if matter and signed else "",
-        assignments=assignments.given_at(session, paragraph.id) if paragraph else [],
+        assignments=assignments.list_for_paragraph(session, paragraph.id) if paragraph else [],
     )
 
 
@@ -120,5 +125,5 @@ def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
             ", ".join(filter(None, (f"Kontrollera beslutet: {first.title}", first.reference))),
             url_for("findings.review", key=first.key),
         )
-        for first, *_ in _group(rows)
+        for first, *_ in _group_by_paragraph(rows)
     ]

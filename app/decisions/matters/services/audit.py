@@ -51,19 +51,30 @@ class Finding:
 def list_findings(session: Session) -> list[Finding]:
     """Check every decision, and list what the office has not closed. Read-only."""
     violations = [
-        Doubt(FindingKind.VIOLATION, each.invariant, each.sentence, each.case_id, each.paragraph_id)
-        for each in list_violations(session)
+        Doubt(
+            FindingKind.VIOLATION,
+            violation.invariant,
+            violation.sentence,
+            violation.case_id,
+            violation.paragraph_id,
+        )
+        for violation in list_violations(session)
     ]
-    blamed = {(each.invariant, each.paragraph_id) for each in violations}
+    blamed = {(violation.invariant, violation.paragraph_id) for violation in violations}
     doubts = [
-        each
-        for each in list_doubts(session)
-        if each.kind is not FindingKind.OTHER_BODY or ("I3", each.paragraph_id) not in blamed
+        doubt
+        for doubt in list_doubts(session)
+        if doubt.kind is not FindingKind.OTHER_BODY or ("I3", doubt.paragraph_id) not in blamed
     ]
     closed = queries.list_closed_keys(session)
-    by_key = {_compute_key(each): each for each in (*violations, *doubts)}
-    findings = [_describe(session, key, each) for key, each in by_key.items() if key not in closed]
-    return sorted(findings, key=lambda f: (f.case_id or 0, f.paragraph_id or 0, f.invariant))
+    by_key = {_compute_key(doubt): doubt for doubt in (*violations, *doubts)}
+    findings = [
+        _build_finding(session, key, doubt) for key, doubt in by_key.items() if key not in closed
+    ]
+    return sorted(
+        findings,
+        key=lambda finding: (finding.case_id or 0, finding.paragraph_id or 0, finding.invariant),
+    )
 
 
 def _compute_key(doubt: Doubt) -> str:
@@ -73,7 +84,7 @@ def _compute_key(doubt: Doubt) -> str:
     return hashlib.sha256(identity.encode()).hexdigest()[:16]
 
 
-def _describe(session: Session, key: str, doubt: Doubt) -> Finding:
+def _build_finding(session: Session, key: str, doubt: Doubt) -> Finding:
     sentence, case_id = " ".join(doubt.sentence.split()), doubt.case_id
     finding = Finding(key, doubt.kind, doubt.invariant, sentence, case_id, doubt.paragraph_id)
     if doubt.paragraph_id is not None:
@@ -159,4 +170,4 @@ def close_findings(session: Session, *, actor: Actor, key: str, shown: str, note
     subject = register_queries.get_case(session, first.case_id) if first.case_id else first
     sentence = f"avslutade kontrollen av {first.reference or 'beslutet'}: {first.note}"
     sentences = [row.sentence for row in rows]
-    lifecycle.note(session, actor, subject, "findings_closed", sentence, findings=sentences)
+    lifecycle.record_audit(session, actor, subject, "findings_closed", sentence, findings=sentences)

@@ -43,7 +43,10 @@ def list_violations(session: Session) -> list[Violation]:
 
 def check_matter(matter: Matter) -> Iterator[Violation]:
     signed = queries.list_signed(matter.session, matter.case_id)
-    carrying = next((each for each in signed if matter.find_ruling_in_effect(each.record_id)), None)
+    carrying = next(
+        (paragraph for paragraph in signed if matter.find_ruling_in_effect(paragraph.record_id)),
+        None,
+    )
     paragraph_id = carrying.paragraph_id if carrying else None
     for invariant, sentence in matter.list_violations():
         yield Violation(invariant, sentence, matter.case_id, paragraph_id)
@@ -74,14 +77,20 @@ def _check_effect(matter: Matter, signed: DecisionRecorded) -> Iterator[Violatio
 
 def _check_unapplied(matter: Matter, signed: list[DecisionRecorded]) -> Iterator[Violation]:
     """Check that the latest signed ruling is applied, or awaits two people (I3)."""
-    settling = [each for each in signed if each.ruling and not each.ruling.verdict.postpones]
+    settling = [
+        paragraph
+        for paragraph in signed
+        if paragraph.ruling and not paragraph.ruling.verdict.postpones
+    ]
     rows = queries.list_applied(matter.session, matter.case_id)
     awaiting = matter.find_awaiting()
-    known = {row.record_id for row in rows} | {awaiting.record_id if awaiting else None}
-    for each in settling[-1:]:
-        if each.record_id not in known and not matter.find_ruling_in_effect(each.record_id):
+    handled_ids = {row.record_id for row in rows} | {awaiting.record_id if awaiting else None}
+    for paragraph in settling[-1:]:
+        if paragraph.record_id not in handled_ids and not matter.find_ruling_in_effect(
+            paragraph.record_id
+        ):
             sentence = "Paragrafens beslut är justerat men har inte fått verkan."
-            yield Violation("I3", sentence, matter.case_id, each.paragraph_id)
+            yield Violation("I3", sentence, matter.case_id, paragraph.paragraph_id)
 
 
 def _check_treatments(matter: Matter) -> Iterator[Violation]:
@@ -91,9 +100,9 @@ def _check_treatments(matter: Matter) -> Iterator[Violation]:
     deciding = lifecycle.list_deciding(matter)
     # A § may rule on a later version than it was given. The lock refuses if that stands elsewhere.
     proposed = {
-        each.meeting.id
-        for each in deciding
-        if each.proposed and each.proposed.version == matter.version
+        treatment.meeting.id
+        for treatment in deciding
+        if treatment.proposed and treatment.proposed.version == matter.version
     }
     if len(proposed) > 1:
         yield Violation("I6", "Ärendet är uppe till beslut på flera sammanträden.", matter.case_id)
@@ -107,12 +116,12 @@ def _check_treatments(matter: Matter) -> Iterator[Violation]:
 
 def check_minutes(session: Session, facts: MinutesFacts) -> Iterator[Violation]:
     """Check the §§ that are locked, by themselves or with their minutes."""
-    given = assignments.given_at_meeting(session, facts.meeting_id)
+    commissions = assignments.list_for_meeting(session, facts.meeting_id)
     for paragraph in facts.paragraphs:
         if facts.writable and paragraph.immediate_version is None:
             continue
         where = (paragraph.case_id, paragraph.id)
-        rows = [row for row in given if row.paragraph_id == paragraph.id]
+        rows = [row for row in commissions if row.paragraph_id == paragraph.id]
         for row in rows:
             if row.clause not in paragraph.clauses:
                 yield Violation("I7", f"Uppdraget att {row.what} står inte så i beslutet.", *where)
@@ -120,11 +129,15 @@ def check_minutes(session: Session, facts: MinutesFacts) -> Iterator[Violation]:
             continue
         for invariant, sentence in _check_paragraph(facts, paragraph):
             yield Violation(invariant, sentence, *where)
-        keys = {c.key for c in paragraph.draft.clauses if c.source is ClauseSource.ASSIGNMENT}
+        keys = {
+            clause.key
+            for clause in paragraph.draft.clauses
+            if clause.source is ClauseSource.ASSIGNMENT
+        }
         is_imported = queries.is_imported(session, facts.meeting_id)  # without what it set off
         if keys - {row.clause_key for row in rows} and not is_imported:
             yield Violation("I7", "Beslutet ger ett uppdrag som inte är registrerat.", *where)
-        if not is_imported and not _waits_once(session, facts, paragraph):
+        if not is_imported and not _is_requeued_once(session, facts, paragraph):
             sentence = (
                 "Det bordlagda eller återremitterade ärendet saknas bland de väntande "
                 "ärendena eller finns där flera gånger."
@@ -139,9 +152,9 @@ def _check_paragraph(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator
             yield "I5" if problem.code == "freeze.question_unknown" else "I4", problem.sentence
 
 
-def _waits_once(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
-    at_once = paragraph.immediate_version
-    if facts.state not in ATTESTED and not (at_once and at_once.attested_on):
+def _is_requeued_once(session: Session, facts: MinutesFacts, paragraph: ParagraphFacts) -> bool:
+    immediate_version = paragraph.immediate_version
+    if facts.state not in ATTESTED and not (immediate_version and immediate_version.attested_on):
         return True
     parts = list_returning(facts, paragraph)
     queued = [

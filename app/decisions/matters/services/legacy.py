@@ -57,13 +57,17 @@ def _check_assignments(session: Session) -> Iterator[Doubt]:
         sentence = f"Ett uppdrag ändrades vid justeringen: {entry.actor_name} {entry.sentence}."
         where = (minutes.get_paragraph(session, paragraph_id).case_id, paragraph_id)
         yield Doubt(FindingKind.ASSIGNMENT, "I7", sentence, *where, entry.id)
-    given = {
-        r.paragraph_id: r.case_id for r in assignments.commissions(session) if not r.clause_key
+    case_ids_by_paragraph = {
+        commission.paragraph_id: commission.case_id
+        for commission in assignments.list_commissions(session)
+        if not commission.clause_key
     }
-    for paragraph_id, rows in corrections.map_corrections_by_paragraph(session, given).items():
+    for paragraph_id, rows in corrections.map_corrections_by_paragraph(
+        session, case_ids_by_paragraph
+    ).items():
         for row in rows:
             sentence = f"Rättelse {row.number} ändrar paragrafen, men inte dess uppdrag."
-            where = (given[paragraph_id], paragraph_id)
+            where = (case_ids_by_paragraph[paragraph_id], paragraph_id)
             yield Doubt(FindingKind.CORRECTION, "I7", sentence, *where, row.id)
 
 
@@ -92,7 +96,7 @@ def _check_reports(session: Session) -> Iterator[Doubt]:
 
 def _check_matter(matter: Matter) -> Iterator[Doubt]:
     signed = queries.list_signed(matter.session, matter.case_id)
-    by_record = {each.record_id: each for each in signed}
+    by_record = {candidate.record_id: candidate for candidate in signed}
     ruled = {
         row.record_id: MatterRuling.from_json(row.content)
         for row in queries.list_applied(matter.session, matter.case_id)
@@ -106,15 +110,21 @@ def _check_matter(matter: Matter) -> Iterator[Doubt]:
             yield from _check_paragraph(matter, effect, paragraph)
         elif paragraph is None and effect.kept_clauses:
             yield from _check_wording(effect, effect.kept_clauses, matter.case_id, None)
-    unruled = [each for each in signed if each.text_only and each.record_id not in ruled]
+    unruled = [
+        candidate
+        for candidate in signed
+        if candidate.text_only and candidate.record_id not in ruled
+    ]
     awaiting = matter.find_awaiting()
     if awaiting and awaiting.record_id in by_record:
         yield from _check_awaiting(matter, by_record[awaiting.record_id], unruled)
     if effects and not effects[0].ruling.verdict.postpones and effects[0].record_id in by_record:
         later = signed[signed.index(by_record[effects[0].record_id]) + 1 :]
-        for each in later:
-            if each in unruled and not (awaiting and awaiting.record_id == each.record_id):
-                yield from _check_later(matter, each)
+        for candidate in later:
+            if candidate in unruled and not (
+                awaiting and awaiting.record_id == candidate.record_id
+            ):
+                yield from _check_later(matter, candidate)
 
 
 def _check_paragraph(matter: Matter, effect: Effect, signed: DecisionRecorded) -> Iterator[Doubt]:
@@ -160,7 +170,7 @@ def _list_wordings(ruling: MatterRuling) -> list[tuple[str, ...]]:
         return [ruling.clauses, word_as_release_2(ruling.clauses, reasons)]
     ending = Ending.from_ruling(ruling)
     variants = (ending, replace(ending, at_meeting=False))
-    return [ruling.clauses, *((endings.outcome_clause(each),) for each in variants)]
+    return [ruling.clauses, *((endings.outcome_clause(variant),) for variant in variants)]
 
 
 def _without_immediate(clauses: Sequence[str]) -> tuple[str, ...]:
@@ -171,7 +181,9 @@ def _check_awaiting(
     matter: Matter, awaiting: DecisionRecorded, unruled: Sequence[DecisionRecorded]
 ) -> Iterator[Doubt]:
     """Yield a doubt when another body's § may have blocked the deciding body's."""
-    for other in [each for each in unruled if not matter.is_decided_by(each.body_id)][-1:]:
+    for other in [
+        candidate for candidate in unruled if not matter.is_decided_by(candidate.body_id)
+    ][-1:]:
         sentence = (
             f"Paragrafen är justerad men har inte fått verkan. Ärendet har också varit uppe i "
             f"{other.body_name}, som bara bereder."

@@ -26,7 +26,7 @@ from app.meetings.minutes import queries as minutes
 from app.meetings.minutes.domain.endings import IMMEDIATE_CLAUSE
 
 PENDING = frozenset({MatterStage.WAITING, MatterStage.ON_AGENDA})
-note = audit_log.Recorder("matter")
+record_audit = audit_log.Recorder("matter")
 
 
 def list_deciding(matter: Matter) -> list[minutes.Treatment]:
@@ -39,7 +39,9 @@ def list_deciding(matter: Matter) -> list[minutes.Treatment]:
     ]
 
 
-def place(matter: Matter, *, actor: Actor, meeting_id: int, proposal: AgendaMatter) -> None:
+def place_on_agenda(
+    matter: Matter, *, actor: Actor, meeting_id: int, proposal: AgendaMatter
+) -> None:
     """Put a matter on a meeting's agenda, or rewrite its item there.
 
     On the deciding body's agenda it leaves that body's other agendas. Another body only prepares:
@@ -56,22 +58,26 @@ def place(matter: Matter, *, actor: Actor, meeting_id: int, proposal: AgendaMatt
         prepared = replace(proposal, ruling=None, clauses=advice)
         agenda_services.put_case_on_agenda(session, actor, meeting_id, prepared)
         return
-    begun = [each for each in list_deciding(matter) if each.meeting.state not in AGENDA_OPEN]
-    if any(each.ruling or matter.stage is MatterStage.ON_AGENDA for each in begun):
+    begun = [
+        treatment
+        for treatment in list_deciding(matter)
+        if treatment.meeting.state not in AGENDA_OPEN
+    ]
+    if any(treatment.ruling or matter.stage is MatterStage.ON_AGENDA for treatment in begun):
         raise DomainError("matter.meeting_begun")
     agenda_services.put_case_on_agenda(session, actor, meeting_id, proposal)
     preparing = [
-        each.meeting.id
-        for each in minutes.list_open_treatments(session, matter.case_id)
-        if each.ruling is None and not matter.is_decided_by(each.meeting.body_id)
+        treatment.meeting.id
+        for treatment in minutes.list_open_treatments(session, matter.case_id)
+        if treatment.ruling is None and not matter.is_decided_by(treatment.meeting.body_id)
     ]
     agenda_services.take_case_off_agenda(
         session, actor, matter.case_id, keep_meeting_ids=[meeting_id, *preparing]
     )
-    follow_treatments(session, actor, matter.case_id)
+    sync_agenda_stage(session, actor, matter.case_id)
 
 
-def call_up(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bool:
+def call_up_matter(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bool:
     """Put a waiting matter on an agenda, and tell whether the case was one."""
     matter = find_matter(session, case_id)
     if matter is None or matter.stage is not MatterStage.WAITING:
@@ -80,7 +86,7 @@ def call_up(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bo
     return True
 
 
-def follow_treatments(session: Session, actor: Actor | None, case_id: int) -> None:
+def sync_agenda_stage(session: Session, actor: Actor | None, case_id: int) -> None:
     """Set a matter's stage to on-agenda exactly when the deciding body has an open item.
 
     An item without a proposed ruling keeps a matter there, but does not put it there.
@@ -90,7 +96,9 @@ def follow_treatments(session: Session, actor: Actor | None, case_id: int) -> No
         return
     is_placed = matter.stage is MatterStage.ON_AGENDA
     deciding = list_deciding(matter)
-    placed = [each for each in deciding if each.is_proposed] or (deciding if is_placed else [])
+    placed = [treatment for treatment in deciding if treatment.is_proposed] or (
+        deciding if is_placed else []
+    )
     if placed:
         matter.on_placed(actor, placed[0].meeting.held_on)
     elif is_placed:
@@ -100,15 +108,18 @@ def follow_treatments(session: Session, actor: Actor | None, case_id: int) -> No
 def has_later_ruling(matter: Matter, signed: DecisionRecorded) -> bool:
     """Tell whether the deciding body has settled the matter in a later attested §."""
     treatments = minutes.list_signed_treatments(matter.session, matter.case_id)
-    ids = [each.paragraph.id for each in treatments if each.paragraph]
+    ids = [treatment.paragraph.id for treatment in treatments if treatment.paragraph]
     later = treatments[ids.index(signed.paragraph_id) + 1 :] if signed.paragraph_id in ids else []
     return any(
-        matter.is_decided_by(each.meeting.body_id)
+        matter.is_decided_by(treatment.meeting.body_id)
         and (
-            (each.ruling is not None and not each.ruling.verdict.postpones)
-            or (each.paragraph and matter.find_ruling_in_effect(each.paragraph.record_id or 0))
+            (treatment.ruling is not None and not treatment.ruling.verdict.postpones)
+            or (
+                treatment.paragraph
+                and matter.find_ruling_in_effect(treatment.paragraph.record_id or 0)
+            )
         )
-        for each in later
+        for treatment in later
     )
 
 
@@ -125,19 +136,21 @@ def on_decision_recorded(session: Session, _actor: Actor | None, signed: Decisio
         row.record_id == signed.record_id for row in queries.list_applied(session, signed.case_id)
     ):
         return
-    ruling = signed.ruling or _link_exactly(matter, signed)
-    counts = _counts(matter, signed, ruling)
+    ruling = signed.ruling or _match_legacy_ruling(matter, signed)
+    counts = _is_decisive(matter, signed, ruling)
     matter.on_signed(signed, counts=counts)
     if not counts:
         return
     if obstacle := _find_obstacle(matter, ruling):
         matter.await_ruling(signed)
-        sentence = f"tog emot {cite(signed)}, vars beslut kansliet behöver ange"
+        sentence = f"tog emot {format_citation(signed)}, vars beslut kansliet behöver ange"
         case = register_queries.get_case(session, signed.case_id)
-        note(session, None, case, "awaits_ruling", sentence, why=format_error(obstacle))
+        record_audit(session, None, case, "awaits_ruling", sentence, why=format_error(obstacle))
         return
-    row = new_ruling(signed, Origin.MINUTES, ruling, signed.clauses)
-    apply(matter, None, row, signed, cause=cite(signed))  # nobody does it: the last signature did
+    row = build_signed_ruling(signed, Origin.MINUTES, ruling, signed.clauses)
+    apply_ruling(
+        matter, None, row, signed, cause=format_citation(signed)
+    )  # nobody does it: the last signature did
 
 
 def _find_obstacle(matter: Matter, ruling: MatterRuling | None) -> DomainError | None:
@@ -151,30 +164,31 @@ def _find_obstacle(matter: Matter, ruling: MatterRuling | None) -> DomainError |
     return None
 
 
-def _counts(matter: Matter, signed: DecisionRecorded, ruling: MatterRuling | None) -> bool:
+def _is_decisive(matter: Matter, signed: DecisionRecorded, ruling: MatterRuling | None) -> bool:
     if not (matter.accepts_ruling and matter.is_decided_by(signed.body_id)):
         return False
     if has_later_ruling(matter, signed):
         return False
     if ruling is None:
         return (
-            signed.text_only and matter.stage in PENDING and not _stands_elsewhere(matter, signed)
+            signed.text_only and matter.stage in PENDING and not _is_open_elsewhere(matter, signed)
         )
     if not ruling.verdict.postpones:
         return True
     is_current = ruling.version in {"", matter.version}
-    return matter.stage in PENDING and is_current and not _stands_elsewhere(matter, signed)
+    return matter.stage in PENDING and is_current and not _is_open_elsewhere(matter, signed)
 
 
-def _stands_elsewhere(matter: Matter, signed: DecisionRecorded) -> bool:
+def _is_open_elsewhere(matter: Matter, signed: DecisionRecorded) -> bool:
     """Tell whether another open item or § has the matter for a decision."""
     return any(
-        each.ruling and (each.paragraph is None or each.paragraph.id != signed.paragraph_id)
-        for each in list_deciding(matter)
+        treatment.ruling
+        and (treatment.paragraph is None or treatment.paragraph.id != signed.paragraph_id)
+        for treatment in list_deciding(matter)
     )
 
 
-def _link_exactly(matter: Matter, signed: DecisionRecorded) -> MatterRuling | None:
+def _match_legacy_ruling(matter: Matter, signed: DecisionRecorded) -> MatterRuling | None:
     """Find the ruling whose clauses exactly match a § locked by an earlier release."""
     if not signed.text_only or matter.stage not in PENDING:
         return None
@@ -190,11 +204,11 @@ def _link_exactly(matter: Matter, signed: DecisionRecorded) -> MatterRuling | No
     )
 
 
-def cite(signed: DecisionRecorded) -> str:
+def format_citation(signed: DecisionRecorded) -> str:
     return f"{signed.paragraph_label} den {format_day(signed.meeting_on)}"
 
 
-def new_ruling(
+def build_signed_ruling(
     signed: DecisionRecorded, origin: Origin, ruling: MatterRuling | None, clauses: Sequence[str]
 ) -> SignedRuling:
     return SignedRuling(
@@ -208,7 +222,7 @@ def new_ruling(
     )
 
 
-def apply(
+def apply_ruling(
     matter: Matter, actor: Actor | None, row: SignedRuling, signed: DecisionRecorded, *, cause: str
 ) -> None:
     """Put a ruling into effect; the only way to an outcome. ``cause`` explains a revision."""
@@ -238,22 +252,26 @@ def on_corrected(
         raise DomainError("matter.not_open")
     matter.lock()
     signed = next(
-        s for s in queries.list_signed(session, matter.case_id) if s.paragraph_id == paragraph_id
+        candidate
+        for candidate in queries.list_signed(session, matter.case_id)
+        if candidate.paragraph_id == paragraph_id
     )
     before = matter.find_ruling_in_effect(signed.record_id)
     if before is None:
         raise DomainError("matter.later_ruling")
     matter.check_ruling(ruling)
     rows = [
-        r for r in queries.list_applied(session, matter.case_id) if r.record_id == signed.record_id
+        applied
+        for applied in queries.list_applied(session, matter.case_id)
+        if applied.record_id == signed.record_id
     ]
     replaced = {
         *before.clauses,
-        *(text for r in rows if r.content for text in r.content["clauses"]),
+        *(text for applied in rows if applied.content for text in applied.content["clauses"]),
     }
     others = [
         text for text in (rows[-1].clauses if rows else signed.clauses) if text not in replaced
     ]
-    row = new_ruling(signed, Origin.CORRECTION, ruling, [*ruling.clauses, *others])
+    row = build_signed_ruling(signed, Origin.CORRECTION, ruling, [*ruling.clauses, *others])
     row.stated_by_id, row.stated_by = actor.person_id, actor.name
-    apply(matter, actor, row, signed, cause=cause)
+    apply_ruling(matter, actor, row, signed, cause=cause)

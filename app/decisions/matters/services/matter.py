@@ -94,7 +94,7 @@ class Matter(ABC):
 
     @abstractmethod
     def call_up(self, actor: Actor, meeting_id: int) -> None:
-        """Put it on an agenda with its usual background and papers, through ``lifecycle.place``."""
+        """Put it on an agenda with its usual background and papers, through ``lifecycle.place_on_agenda``."""
 
     @abstractmethod
     def on_placed(self, actor: Actor | None, held_on: date) -> None:
@@ -145,7 +145,14 @@ class Matter(ABC):
 
     def find_worded_ruling(self, clauses: Sequence[str]) -> MatterRuling | None:
         rulings = [] if self.stage is MatterStage.DECIDED else self.list_worded_rulings()
-        return next((r for r in rulings if tuple(clauses[: len(r.clauses)]) == r.clauses), None)
+        return next(
+            (
+                ruling
+                for ruling in rulings
+                if tuple(clauses[: len(ruling.clauses)]) == ruling.clauses
+            ),
+            None,
+        )
 
     @abstractmethod
     def await_ruling(self, signed: DecisionRecorded | None) -> None:

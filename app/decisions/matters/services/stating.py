@@ -46,7 +46,9 @@ def check_open(matter: Matter, signed: DecisionRecorded) -> None:
         raise DomainError("matter.signed_with_ruling")
 
 
-def _check(matter: Matter, signed: DecisionRecorded, ruling: MatterRuling | None) -> None:
+def _check_stated_ruling(
+    matter: Matter, signed: DecisionRecorded, ruling: MatterRuling | None
+) -> None:
     check_open(matter, signed)
     in_effect = matter.find_ruling_in_effect(signed.record_id)
     if ruling is None:
@@ -70,19 +72,19 @@ def state_ruling(
     """
     matter, signed = load_signed(session, case_id, record_id)
     matter.lock()
-    _check(matter, signed, ruling)
+    _check_stated_ruling(matter, signed, ruling)
     # The signed att-satser may go against a vote or a rättelse, so letters quote the ruling.
     clauses = ruling.clauses if ruling else signed.clauses
     earlier = queries.list_unconfirmed(session, record_id)
-    row = lifecycle.new_ruling(signed, Origin.STATED, ruling, clauses)
+    row = lifecycle.build_signed_ruling(signed, Origin.STATED, ruling, clauses)
     row.stated_by_id, row.stated_by = actor.person_id, actor.name
     session.add(row)
     session.flush()  # before the others leave, so that its id is a new one
     for replaced in earlier:
         session.delete(replaced)
-    sentence = f"angav vad som beslutades i {lifecycle.cite(signed)}"
+    sentence = f"angav vad som beslutades i {lifecycle.format_citation(signed)}"
     case = register_queries.get_case(session, case_id)
-    lifecycle.note(session, actor, case, "stated", sentence, ruling=row.content)
+    lifecycle.record_audit(session, actor, case, "stated", sentence, ruling=row.content)
     return row
 
 
@@ -96,16 +98,25 @@ def confirm_ruling(
     """
     matter, signed = load_signed(session, case_id, record_id)
     matter.lock()
-    row = next((r for r in queries.list_unconfirmed(session, record_id) if r.id == ruling_id), None)
+    row = next(
+        (
+            candidate
+            for candidate in queries.list_unconfirmed(session, record_id)
+            if candidate.id == ruling_id
+        ),
+        None,
+    )
     if row is None:
         raise DomainError("matter.changed")
     if row.stated_by_id == actor.person_id:
         raise DomainError("matter.same_person")
-    _check(matter, signed, MatterRuling.from_json(row.content))
+    _check_stated_ruling(matter, signed, MatterRuling.from_json(row.content))
     row.confirmed_by_id, row.confirmed_by = actor.person_id, actor.name
-    cause = f"Rättad registrering av {lifecycle.cite(signed)}"
-    lifecycle.apply(matter, actor, row, signed, cause=cause)
-    sentence = f"bekräftade det som {row.stated_by} har angett om {lifecycle.cite(signed)}"
+    cause = f"Rättad registrering av {lifecycle.format_citation(signed)}"
+    lifecycle.apply_ruling(matter, actor, row, signed, cause=cause)
+    sentence = (
+        f"bekräftade det som {row.stated_by} har angett om {lifecycle.format_citation(signed)}"
+    )
     case = register_queries.get_case(session, case_id)
-    lifecycle.note(session, actor, case, "confirmed", sentence, ruling=row.content)
-    lifecycle.follow_treatments(session, actor, case_id)
+    lifecycle.record_audit(session, actor, case, "confirmed", sentence, ruling=row.content)
+    lifecycle.sync_agenda_stage(session, actor, case_id)

@@ -40,12 +40,12 @@ site = Blueprint("site", __name__)
 notices = Blueprint("notices", __name__, url_prefix="/anslagstavla")
 
 
-def lead_of(posting: queries.NoticeRow) -> str:
+def describe_announcement(posting: queries.NoticeRow) -> str:
     """Return the Swedish lead sentence of a notice."""
     if posting.by_members:
-        what = "Paragrafen är justerad" if posting.immediate else "Protokollet är justerat"
+        opening = "Paragrafen är justerad" if posting.immediate else "Protokollet är justerat"
         return (
-            f"{what}. Tiden för att överklaga räknas från den dag då justeringen har "
+            f"{opening}. Tiden för att överklaga räknas från den dag då justeringen har "
             "tillkännagetts på anslagstavlan hos varje kommun och region i förbundet."
         )
     if posting.immediate:
@@ -56,7 +56,7 @@ def lead_of(posting: queries.NoticeRow) -> str:
     return "Justeringen av protokollet har tillkännagetts på förbundets anslagstavla."
 
 
-def facts_of(posting: queries.NoticeRow) -> list[tuple[str, str]]:
+def list_notice_facts(posting: queries.NoticeRow) -> list[tuple[str, str]]:
     """List the (label, value) pairs that a notice must state (rule K19)."""
     days = [ui.full_date(date.fromisoformat(day)) for day in posting.dates.split("–")]
     last_day = posting.appeal_until
@@ -97,56 +97,58 @@ class FeedEntry:
     lines: tuple[str, ...]
 
 
-def _notice(one: queries.NoticeRow, number: str) -> FeedEntry:
-    broken = (_BROKEN,) if one.broken_at else ()
-    facts = tuple(f"{term}: {value}" for term, value in facts_of(one))
+def _build_notice_entry(notice: queries.NoticeRow, organisation_number: str) -> FeedEntry:
+    broken = (_BROKEN,) if notice.broken_at else ()
+    facts = tuple(f"{term}: {value}" for term, value in list_notice_facts(notice))
     return FeedEntry(
-        id=_id(number, "anslag", one.id),
-        title=one.title,
-        href=_absolute("notices.show", posting_id=one.id),
-        published=_moment(one.posted_at),
-        updated=_moment(one.broken_at or one.posted_at),
-        lines=(lead_of(one), *broken, *facts),
+        id=_build_feed_id(organisation_number, "anslag", notice.id),
+        title=notice.title,
+        href=_build_absolute_url("notices.show", posting_id=notice.id),
+        published=_format_timestamp(notice.posted_at),
+        updated=_format_timestamp(notice.broken_at or notice.posted_at),
+        lines=(describe_announcement(notice), *broken, *facts),
     )
 
 
-def _meeting(one: queries.MeetingNotice, number: str, page: str) -> FeedEntry:
-    at = _moment(one.summoned_at or domain.midnight(clock.today()))
-    told = f"Kl. {ui.clock_time(one.starts_at)}, {one.place}"
-    off = "Inställt: " if one.cancelled else ""
+def _build_meeting_entry(
+    meeting: queries.MeetingNotice, organisation_number: str, page: str
+) -> FeedEntry:
+    published = _format_timestamp(meeting.summoned_at or domain.start_of_day(clock.today()))
+    time_and_place = f"Kl. {ui.clock_time(meeting.starts_at)}, {meeting.place}"
+    prefix = "Inställt: " if meeting.cancelled else ""
     return FeedEntry(
-        id=_id(number, "sammantrade", one.id),
-        title=f"{off}{one.body_name} sammanträder {ui.full_date(one.held_on)}",
+        id=_build_feed_id(organisation_number, "sammantrade", meeting.id),
+        title=f"{prefix}{meeting.body_name} sammanträder {ui.full_date(meeting.held_on)}",
         href=f"{page}#sammantraden",
-        published=at,
-        updated=_moment(one.told_at) if one.told_at else at,
-        lines=(told, *_public_meeting_lines(one)),
+        published=published,
+        updated=_format_timestamp(meeting.told_at) if meeting.told_at else published,
+        lines=(time_and_place, *_public_meeting_lines(meeting)),
     )
 
 
 def _public_meeting_lines(meeting: queries.MeetingNotice) -> tuple[str, ...]:
     if not meeting.public or meeting.cancelled:
         return ()
-    address = _absolute("budget_meeting.proposal", day=meeting.held_on)
-    return (f"Sammanträdet är offentligt. Förslaget till budget: {address}",)
+    url = _build_absolute_url("budget_meeting.proposal", day=meeting.held_on)
+    return (f"Sammanträdet är offentligt. Förslaget till budget: {url}",)
 
 
-def _id(number: str, *parts: object) -> str:
+def _build_feed_id(organisation_number: str, *parts: object) -> str:
     """Return an id that stays when the address of the installation changes."""
-    return uuid5(NAMESPACE_URL, "/".join(map(str, ("klubba", number, *parts)))).urn
+    return uuid5(NAMESPACE_URL, "/".join(map(str, ("klubba", organisation_number, *parts)))).urn
 
 
-def _absolute(endpoint: str, **values: Any) -> str:
+def _build_absolute_url(endpoint: str, **values: Any) -> str:
     return settings.absolute_url(url_for(endpoint, **values))
 
 
-def _moment(at: datetime) -> str:
+def _format_timestamp(at: datetime) -> str:
     return at.astimezone(UTC).isoformat(timespec="seconds").replace("+00:00", "Z")
 
 
 log = logging.getLogger(__name__)
 
-EVERY = timedelta(minutes=5)
+WATCH_INTERVAL = timedelta(minutes=5)
 _WINDOW, _WATCHER = "notice_board", "notice_board_watcher"
 
 
@@ -155,20 +157,20 @@ def init_app(app: Flask) -> None:
     app.extensions[_WINDOW] = Window()
 
 
-def window() -> Window:
+def get_window() -> Window:
     """Return the board monitoring state that the web processes share."""
     return cast("Window", current_app.extensions[_WINDOW])
 
 
-def shown_to_somebody() -> None:
+def record_board_view() -> None:
     """Record cheaply that a visitor was served the board, and start the watcher."""
-    window().read()
+    get_window().read()
     app = cast("Flask", current_app._get_current_object())  # type: ignore[attr-defined]  # noqa: SLF001
     if not app.testing:
-        begin(app)
+        start_watcher(app)
 
 
-def begin(app: Flask, listening: socket.socket | None = None, delay: float = 0) -> None:
+def start_watcher(app: Flask, listening: socket.socket | None = None, delay: float = 0) -> None:
     """Start the thread that monitors the board; ``listening`` is the server's socket.
 
     A server that does not start it by itself does so when the board is first shown.
@@ -176,21 +178,23 @@ def begin(app: Flask, listening: socket.socket | None = None, delay: float = 0) 
     if app.extensions.get(_WATCHER) == os.getpid():
         return
     app.extensions[_WATCHER] = os.getpid()
-    threading.Thread(target=_go_on, args=(app, listening, delay), name="board", daemon=True).start()
+    threading.Thread(
+        target=_watch_forever, args=(app, listening, delay), name="board", daemon=True
+    ).start()
 
 
-def _go_on(app: Flask, listening: socket.socket | None, delay: float) -> None:
+def _watch_forever(app: Flask, listening: socket.socket | None, delay: float) -> None:
     if delay:
         time.sleep(delay)
     while True:
         with app.app_context():
             try:
                 time_limits.use(time_limits.REQUEST)
-                proving.keep_watch(window(), listening)
+                proving.check_board(get_window(), listening)
             except SQLAlchemyError as error:
                 reason = outages.explain_error(error, app.extensions["settings"])
                 log.warning("Anslagstavlan kunde inte bevakas. %s", reason or error)
-        time.sleep(EVERY.total_seconds())
+        time.sleep(WATCH_INTERVAL.total_seconds())
 
 
 @notices.get("")
@@ -198,23 +202,25 @@ def _go_on(app: Flask, listening: socket.socket | None, delay: float) -> None:
 def index() -> ViewResponse:
     """Show the notices that are up, and the meetings that the board is summoned to (rule K18)."""
     session, today = db.session(), clock.today()
-    notices = queries.notices(session, today)
-    links = _readable(session, [one.id for one in notices])
+    notices = queries.list_public_notices(session, today)
+    links = _map_published_links(session, [notice.id for notice in notices])
     page = render_template(
         "decisions/notice_board/notice_board.html",
-        notices=[{**_shown(one), "reading": links.get(one.id)} for one in notices],
-        meetings=queries.coming_meetings(session, today),
+        notices=[
+            {**_build_notice_context(notice), "reading": links.get(notice.id)} for notice in notices
+        ],
+        meetings=queries.list_coming_meetings(session, today),
         appeal=organisation.get_charter(session).how_to_appeal,
     )
-    if notices and request.user_agent.string != proving.OURSELVES:
-        shown_to_somebody()
+    if notices and request.user_agent.string != proving.OWN_USER_AGENT:
+        record_board_view()
     return page
 
 
-def _readable(session: Session, postings: Collection[int]) -> dict[int, PanelLink]:
+def _map_published_links(session: Session, posting_ids: Collection[int]) -> dict[int, PanelLink]:
     """Map posting ids to links to the published minutes, where there are any."""
-    answers = services.read_at(session, postings) if postings else []
-    return {number: link for found in answers for number, link in found.items()}
+    answers = services.read_at(session, posting_ids) if posting_ids else []
+    return {posting_id: link for answer in answers for posting_id, link in answer.items()}
 
 
 @notices.get("/flode.xml")
@@ -222,25 +228,30 @@ def _readable(session: Session, postings: Collection[int]) -> dict[int, PanelLin
 def feed() -> ViewResponse:
     """Serve the notices and coming meetings as an Atom feed (RFC 4287)."""
     session, today = db.session(), clock.today()
-    head = organisation.get_association(session)
-    number, page = head.organisation_number, _absolute("notices.index")
-    meetings = queries.coming_meetings(session, today)
-    moments = filter(None, [*(one.told_at for one in meetings), queries.last_change(session)])
-    whole = {
-        "id": _id(number),
-        "title": f"Anslagstavla, {head.name}",
-        "author": head.name,
-        "href": _absolute("notices.feed"),
+    association = organisation.get_association(session)
+    number, page = association.organisation_number, _build_absolute_url("notices.index")
+    meetings = queries.list_coming_meetings(session, today)
+    moments = filter(
+        None, [*(meeting.told_at for meeting in meetings), queries.find_last_change_time(session)]
+    )
+    context = {
+        "id": _build_feed_id(number),
+        "title": f"Anslagstavla, {association.name}",
+        "author": association.name,
+        "href": _build_absolute_url("notices.feed"),
         "page": page,
-        "updated": _moment(max(moments, default=domain.midnight(today))),
+        "updated": _format_timestamp(max(moments, default=domain.start_of_day(today))),
         "entries": [
-            *(_notice(one, number) for one in queries.notices(session, today)),
-            *(_meeting(one, number, page) for one in meetings),
+            *(
+                _build_notice_entry(notice, number)
+                for notice in queries.list_public_notices(session, today)
+            ),
+            *(_build_meeting_entry(meeting, number, page) for meeting in meetings),
         ],
     }
-    answer = make_response(render_template("decisions/notice_board/feed.xml", feed=whole))
-    answer.mimetype = "application/atom+xml"
-    return answer
+    response = make_response(render_template("decisions/notice_board/feed.xml", feed=context))
+    response.mimetype = "application/atom+xml"
+    return response
 
 
 @notices.get("/<int:posting_id>")
@@ -248,16 +259,16 @@ def feed() -> ViewResponse:
 def show(posting_id: int) -> ViewResponse:
     """Show a notice while it is up; afterwards redirect to the published minutes."""
     session = db.session()
-    reading = _readable(session, [posting_id]).get(posting_id)
-    found = queries.notice(session, posting_id, clock.today())
-    if found is None:
-        if reading is None:
+    minutes_link = _map_published_links(session, [posting_id]).get(posting_id)
+    notice = queries.find_public_notice(session, posting_id, clock.today())
+    if notice is None:
+        if minutes_link is None:
             return render_template("decisions/notice_board/taken_down.html"), 410
-        return redirect(reading.href, 303)  # type: ignore[return-value]
+        return redirect(minutes_link.href, 303)  # type: ignore[return-value]
     return render_template(
         "decisions/notice_board/notice.html",
-        one=_shown(found),
-        reading=reading,
+        one=_build_notice_context(notice),
+        reading=minutes_link,
         decisions=[line for lines in services.decided_at(session, posting_id) for line in lines],
         appeal=organisation.get_charter(session).how_to_appeal,
     )
@@ -270,15 +281,15 @@ def accessibility() -> ViewResponse:
     return render_template("decisions/notice_board/accessibility.html")
 
 
-def _shown(posting: queries.NoticeRow) -> dict[str, Any]:
+def _build_notice_context(posting: queries.NoticeRow) -> dict[str, Any]:
     return {
         "id": posting.id,  # what the watch looks for (rule K20)
         "title": posting.title,
-        "lead": lead_of(posting),
+        "lead": describe_announcement(posting),
         "immediate": posting.immediate,
         "by_members": posting.by_members,
         "href": url_for("notices.show", posting_id=posting.id),
         "broken": posting.broken_at is not None,
         "state": f"Anslaget till och med {ui.short_date(posting.last_day)}",
-        "facts": facts_of(posting),
+        "facts": list_notice_facts(posting),
     }

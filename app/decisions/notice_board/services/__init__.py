@@ -18,9 +18,9 @@ from app.association.organisation import queries as organisation
 from app.decisions.notice_board import domain, notifications, queries
 from app.decisions.notice_board.models import Posting, RequiredNotice
 from app.decisions.notice_board.services.proving import (
-    attested_behind,
-    prove_closing,
-    prove_posting,
+    create_closing_proof,
+    create_posting_proof,
+    get_posted_minutes,
 )
 from app.kernel.core import clock, clock_jumps
 from app.kernel.core.actor import Actor
@@ -41,22 +41,27 @@ if TYPE_CHECKING:
     from app.association.organisation.models import NoticeBoard
 
 
-def _note(
-    session: Session, actor: Actor | None, meeting_id: int, action: str, sentence: str, **more: Any
+def _record_on_meeting(
+    session: Session,
+    actor: Actor | None,
+    meeting_id: int,
+    action: str,
+    sentence: str,
+    **details: Any,
 ) -> None:
     meeting = agenda_queries.get_meeting(session, meeting_id)
-    audit_log.Recorder("publication")(session, actor, meeting, action, sentence, **more)
+    audit_log.Recorder("publication")(session, actor, meeting, action, sentence, **details)
 
 
-def _locked(session: Session, meeting_id: int, posting_id: int) -> Posting:
+def _lock_posting(session: Session, meeting_id: int, posting_id: int) -> Posting:
     """Return a notice as it is now, with its meeting locked; raises NotFound for another's."""
     agenda_queries.lock_meeting(session, meeting_id)
-    found = queries.posting(session, meeting_id=meeting_id, posting_id=posting_id)
-    session.refresh(found)
-    return found
+    posting = queries.get_posting(session, meeting_id=meeting_id, posting_id=posting_id)
+    session.refresh(posting)
+    return posting
 
 
-def announce(session: Session, actor: Actor | None, minutes: AttestedMinutes) -> None:
+def announce_minutes(session: Session, actor: Actor | None, minutes: AttestedMinutes) -> None:
     """Post the notice on every digital board on the day of the last signature (rule K19).
 
     Each member's registrar is asked to post it too (rule F7). The system does both by itself,
@@ -64,12 +69,12 @@ def announce(session: Session, actor: Actor | None, minutes: AttestedMinutes) ->
     take the meeting further (rule IMM).
     """
     _require_member_notices(session, minutes)
-    for board in queries.missing_boards(session, minutes.meeting_id, minutes.paragraph_id):
+    for board in queries.list_missing_boards(session, minutes.meeting_id, minutes.paragraph_id):
         if board.digital:
-            _put_up(session, None, minutes, board, clock.today())
+            _post_with_proof(session, None, minutes, board, clock.today())
         elif board.registrar_email:
             _request_posting(session, None, minutes, board)
-    _step_when_on_every_board(session, actor, minutes)
+    _advance_if_fully_posted(session, actor, minutes)
 
 
 def _require_member_notices(session: Session, minutes: AttestedMinutes) -> None:
@@ -101,7 +106,10 @@ def send_to_registrar(
         DomainError: ``posting.no_registrar``, ``posting.no_such_board``, ``attest.not_done``.
     """
     agenda_queries.lock_meeting(session, meeting_id)
-    minutes, board = attested_of(session, meeting_id, paragraph_id), _board(session, board_id)
+    minutes, board = (
+        get_attested_minutes(session, meeting_id, paragraph_id),
+        _get_active_board(session, board_id),
+    )
     if not board.registrar_email:
         raise DomainError("posting.no_registrar", board=board.name)
     _request_posting(session, actor, minutes, board)
@@ -110,22 +118,22 @@ def send_to_registrar(
 def _request_posting(
     session: Session, actor: Actor | None, minutes: AttestedMinutes, board: NoticeBoard
 ) -> None:
-    due = max(domain.post_by(minutes.attested_on), clock.today())
+    due = max(domain.compute_posting_deadline(minutes.attested_on), clock.today())
     notifications.queue_request(
         session, minutes, board_name=board.name, recipient=board.registrar_email, due=due
     )
     sentence = f"begärde anslag om {minutes.paragraphs} på {board.name} hos {board.registrar_email}"
-    _note(session, actor, minutes.meeting_id, "requested", sentence)
+    _record_on_meeting(session, actor, minutes.meeting_id, "requested", sentence)
 
 
-def _board(session: Session, board_id: int) -> NoticeBoard:
+def _get_active_board(session: Session, board_id: int) -> NoticeBoard:
     for board in organisation.list_notice_boards(session, clock.today()):
         if board.id == board_id:
             return board
     raise DomainError("posting.no_such_board")
 
 
-def attested_of(
+def get_attested_minutes(
     session: Session, meeting_id: int, paragraph_id: int | None = None
 ) -> AttestedMinutes:
     """Return the fully signed minutes, or one § attested at once (rule IMM).
@@ -133,8 +141,10 @@ def attested_of(
     Raises:
         DomainError: ``attest.not_done`` before that.
     """
-    found = queries.attested_versions(session, meeting_id)
-    version = next((one for one in found if one.paragraph_id == paragraph_id), None)
+    versions = queries.list_attested_versions(session, meeting_id)
+    version = next(
+        (candidate for candidate in versions if candidate.paragraph_id == paragraph_id), None
+    )
     if version is None:
         raise DomainError("attest.not_done")
     return minutes_services.build_attested_minutes(session, version)
@@ -181,23 +191,23 @@ def register_postings(
     The proofs are made last, since the last day to appeal depends on every board.
     """
     agenda_queries.lock_meeting(session, meeting_id)
-    minutes = attested_of(session, meeting_id, paragraph_id)
+    minutes = get_attested_minutes(session, meeting_id, paragraph_id)
     _require_member_notices(session, minutes)  # minutes that were attested elsewhere
     postings = []
     for board_id in board_ids:
-        board = _board(session, board_id)
-        posted = queries.postings_about(session, meeting_id, paragraph_id)
+        board = _get_active_board(session, board_id)
+        posted = queries.list_postings_about(session, meeting_id, paragraph_id)
         if any(posting.notice_board_id == board.id for posting in posted):
             raise DomainError("posting.already_up", board=board.name)
-        _check_day(minutes, board, posted_on)
+        _check_posting_day(minutes, board, posted_on)
         postings.append(_add_posting(session, actor, minutes, board, posted_on))
     for posting in postings:
-        prove_posting(session, actor, posting, minutes, again=False)
-    _step_when_on_every_board(session, actor, minutes)
+        create_posting_proof(session, actor, posting, minutes, is_repost=False)
+    _advance_if_fully_posted(session, actor, minutes)
     return postings
 
 
-def post_anew(
+def repost_notice(
     session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int, posted_on: date
 ) -> Posting:
     """Repost a broken notice as a new posting with a new appeal period (rule K20).
@@ -206,15 +216,17 @@ def post_anew(
         DomainError: ``posting.not_broken``; on ``posted_on`` as :func:`register_posting`.
         NotFound: when the posting is not about this meeting's minutes.
     """
-    broken = _locked(session, meeting_id, posting_id)
+    broken = _lock_posting(session, meeting_id, posting_id)
     if broken.broken_at is None or broken.taken_down_at is not None:
         raise DomainError("posting.not_broken")
-    minutes = attested_behind(session, broken)
-    _check_day(minutes, broken.notice_board, posted_on)
+    minutes = get_posted_minutes(session, broken)
+    _check_posting_day(minutes, broken.notice_board, posted_on)
     broken.taken_down_at = clock.now()
-    prove_closing(session, actor, broken, minutes, down_on=clock.today())
-    posting = _put_up(session, actor, minutes, broken.notice_board, posted_on, anew=True)
-    _step_when_on_every_board(session, actor, minutes)
+    create_closing_proof(session, actor, broken, minutes, down_on=clock.today())
+    posting = _post_with_proof(
+        session, actor, minutes, broken.notice_board, posted_on, is_repost=True
+    )
+    _advance_if_fully_posted(session, actor, minutes)
     return posting
 
 
@@ -225,15 +237,15 @@ def mark_broken(session: Session, *, actor: Actor | None, meeting_id: int, posti
         DomainError: ``posting.already_down``.
         NotFound: when the posting is not about this meeting's minutes.
     """
-    found = _locked(session, meeting_id, posting_id)
-    if found.taken_down_at is not None:
+    posting = _lock_posting(session, meeting_id, posting_id)
+    if posting.taken_down_at is not None:
         raise DomainError("posting.already_down")
-    found.broken_at = found.broken_at or clock.now()
-    sentence = f"registrerade att anslaget på {found.notice_board.name} inte visades hela tiden"
-    _note(session, actor, meeting_id, "broken", sentence)
+    posting.broken_at = posting.broken_at or clock.now()
+    sentence = f"registrerade att anslaget på {posting.notice_board.name} inte visades hela tiden"
+    _record_on_meeting(session, actor, meeting_id, "broken", sentence)
 
 
-def count_after_all(session: Session, *, actor: Actor | None, posting: Posting) -> Posting:
+def reinstate_posting(session: Session, *, actor: Actor | None, posting: Posting) -> Posting:
     """Reinstate a notice that the program marked as broken, with its original dates.
 
     A posting's fields are never changed back, so a copy with the same dates replaces it.
@@ -241,40 +253,47 @@ def count_after_all(session: Session, *, actor: Actor | None, posting: Posting) 
     posting.taken_down_at = clock.now()
     session.flush()
     columns = (column.key for column in inspect(Posting).columns)
-    own = {"id", "broken_at", "taken_down_at"}
-    made = Posting(**{name: getattr(posting, name) for name in columns if name not in own})
-    session.add(made)
+    reset_columns = {"id", "broken_at", "taken_down_at"}
+    copy = Posting(
+        **{name: getattr(posting, name) for name in columns if name not in reset_columns}
+    )
+    session.add(copy)
     session.flush()
     sentence = (
         f"lät anslaget på {posting.notice_board.name} gälla som det sattes upp, sista dag "
-        f"för överklagande är {made.last_day.isoformat()}"
+        f"för överklagande är {copy.last_day.isoformat()}"
     )
-    _note(session, actor, posting.minutes_version.meeting_id, "posted", sentence, posting=made.id)
-    return made
+    _record_on_meeting(
+        session, actor, posting.minutes_version.meeting_id, "posted", sentence, posting=copy.id
+    )
+    return copy
 
 
-def announced_sentence(session: Session, version_id: int) -> str:
+def describe_announcement(session: Session, version_id: int) -> str:
     """Return a sentence on when the attestation was announced, for extracts; or nothing."""
-    postings = [row for row in queries.postings_of_version(session, version_id) if row.reachable]
+    postings = [row for row in queries.list_version_postings(session, version_id) if row.reachable]
     if not postings:
         return ""
-    period = queries.appeal_period(session, version_id)
+    period = queries.get_appeal_period(session, version_id)
     if period.by_members:
         if period.last_day is None:
             return ""
-        last = format_day(max(posting.posted_on for posting in postings))
-        return f"Justeringen har tillkännagetts hos varje kommun och region, senast den {last}."
-    first = min(one.posted_on for one in postings)
-    return f"Justeringen tillkännagavs på förbundets anslagstavla den {format_day(first)}."
+        last_day_text = format_day(max(posting.posted_on for posting in postings))
+        return (
+            "Justeringen har tillkännagetts hos varje kommun och region, senast den "
+            f"{last_day_text}."
+        )
+    first_day = min(posting.posted_on for posting in postings)
+    return f"Justeringen tillkännagavs på förbundets anslagstavla den {format_day(first_day)}."
 
 
 def find_last_day_to_appeal(session: Session, record_id: int) -> date | None:
     """Return the last day to appeal a decision, by its record; None while nobody can tell (K20)."""
     version_id = minutes_queries.find_version_id_of_record(session, record_id)
-    return queries.appeal_period(session, version_id).last_day if version_id else None
+    return queries.get_appeal_period(session, version_id).last_day if version_id else None
 
 
-def _check_day(minutes: AttestedMinutes, board: NoticeBoard, posted_on: date) -> None:
+def _check_posting_day(minutes: AttestedMinutes, board: NoticeBoard, posted_on: date) -> None:
     if posted_on < minutes.attested_on:
         day = minutes.attested_on.isoformat()
         raise DomainError("posting.before_attestation", field="posted_on", day=day)
@@ -284,17 +303,17 @@ def _check_day(minutes: AttestedMinutes, board: NoticeBoard, posted_on: date) ->
         raise DomainError("posting.digital_today", field="posted_on")
 
 
-def _put_up(
+def _post_with_proof(
     session: Session,
     actor: Actor | None,
     minutes: AttestedMinutes,
     board: NoticeBoard,
     posted_on: date,
     *,
-    anew: bool = False,
+    is_repost: bool = False,
 ) -> Posting:
-    posting = _add_posting(session, actor, minutes, board, posted_on, anew=anew)
-    prove_posting(session, actor, posting, minutes, again=anew)
+    posting = _add_posting(session, actor, minutes, board, posted_on, is_repost=is_repost)
+    create_posting_proof(session, actor, posting, minutes, is_repost=is_repost)
     return posting
 
 
@@ -305,45 +324,46 @@ def _add_posting(
     board: NoticeBoard,
     posted_on: date,
     *,
-    anew: bool = False,
+    is_repost: bool = False,
 ) -> Posting:
-    days = domain.period(posted_on)
-    made = Posting(
+    period = domain.compute_period(posted_on)
+    posting = Posting(
         notice_board=board,
         minutes_version_id=minutes.version_id,
         body_name=minutes.body_name,
         meeting_on=minutes.meeting_on,
         paragraphs=minutes.paragraphs,
         attested_on=minutes.attested_on,
-        **asdict(days),
+        **asdict(period),
         posted_at=clock.now(),
         posted_by=actor.name if actor else audit_log.SYSTEM_NAME,
         kept_at=minutes.kept_at,
         reachable=not board.digital or has_public_address(),
     )
-    session.add(made)
+    session.add(posting)
     session.flush()
-    what = "" if minutes.paragraph_id is None else f"av {minutes.paragraphs} "
-    again = "på nytt " if anew else ""
+    paragraph_text = "" if minutes.paragraph_id is None else f"av {minutes.paragraphs} "
+    repost_text = "på nytt " if is_repost else ""
     sentence = (
-        f"anslog justeringen {what}{again}på {board.name}, där anslaget ska vara uppe till och "
-        f"med {days.last_day.isoformat()}"
+        f"anslog justeringen {paragraph_text}{repost_text}på {board.name}, där anslaget ska "
+        "vara uppe till och "
+        f"med {period.last_day.isoformat()}"
     )
-    _note(session, actor, minutes.meeting_id, "posted", sentence, posting=made.id)
-    return made
+    _record_on_meeting(session, actor, minutes.meeting_id, "posted", sentence, posting=posting.id)
+    return posting
 
 
-def _step_when_on_every_board(
+def _advance_if_fully_posted(
     session: Session, actor: Actor | None, minutes: AttestedMinutes
 ) -> None:
     session.flush()
     meeting = agenda_queries.get_meeting(session, minutes.meeting_id)
-    postings = queries.postings_about(session, minutes.meeting_id)
+    postings = queries.list_postings_about(session, minutes.meeting_id)
     if meeting.state is not MeetingState.ATTESTED or not postings:
         return
-    if queries.missing_boards(session, minutes.meeting_id):
+    if queries.list_missing_boards(session, minutes.meeting_id):
         return
-    if queries.appeal_period(session, postings[0].minutes_version_id).last_day is not None:
+    if queries.get_appeal_period(session, postings[0].minutes_version_id).last_day is not None:
         sentence = "registrerade att justeringen är anslagen på alla anslagstavlor"
         transition_meeting(
             session, actor=actor, meeting=meeting, event=MeetingEvent.POST, sentence=sentence
@@ -353,44 +373,55 @@ def _step_when_on_every_board(
 Pauses = tuple[domain.Pause, ...]
 
 
-def unanswered(session: Session, postings: Sequence[Posting]) -> dict[int, Pauses]:
+def map_unanswered_gaps(session: Session, postings: Sequence[Posting]) -> dict[int, Pauses]:
     """Map posting ids to the display gaps that somebody has yet to answer for.
 
     Only digital notices that are up are included: unbroken ones, and those that an earlier release
     marked as broken without asking. Nothing is returned right after a clock jump.
     """
     watched = [row for row in postings if row.notice_board.digital and row.reachable]
-    up = [posting for posting in watched if posting.taken_down_at is None]
-    broken = [one.id for one in up if one.broken_at is not None]
-    marked = queries.marked_by_machine(session, broken) if broken else set()
-    asked = [one for one in up if one.broken_at is None or one.id in marked]
-    if not asked or not clock_jumps.is_steady():
+    active = [posting for posting in watched if posting.taken_down_at is None]
+    broken_ids = [candidate.id for candidate in active if candidate.broken_at is not None]
+    auto_marked_ids = (
+        queries.filter_auto_marked_broken(session, broken_ids) if broken_ids else set()
+    )
+    candidates = [
+        candidate
+        for candidate in active
+        if candidate.broken_at is None or candidate.id in auto_marked_ids
+    ]
+    if not candidates or not clock_jumps.is_steady():
         return {}
-    found = _unseen(session, asked)
-    for one in asked:
-        if one.broken_at is not None:
-            found.setdefault(one.id, (domain.Pause(one.posted_at, one.broken_at),))
-    return found
+    gaps = _map_display_gaps(session, candidates)
+    for candidate in candidates:
+        if candidate.broken_at is not None:
+            gaps.setdefault(candidate.id, (domain.Pause(candidate.posted_at, candidate.broken_at),))
+    return gaps
 
 
-def _unseen(session: Session, postings: Sequence[Posting]) -> dict[int, Pauses]:
-    since = min(one.posted_at for one in postings)
+def _map_display_gaps(session: Session, postings: Sequence[Posting]) -> dict[int, Pauses]:
+    since = min(posting.posted_at for posting in postings)
     tolerance = timedelta(hours=organisation.get_charter(session).board_shown_tolerance_hours)
-    spans, vouched = queries.spans(session, since), list[domain.Pause]()
+    spans, vouched = queries.list_watch_spans(session, since), list[domain.Pause]()
 
-    def pauses(one: Posting) -> Pauses:
-        until = min(clock.now(), domain.midnight(one.take_down_on))
-        return domain.unseen(
-            spans, vouched, posted_at=one.posted_at, until=until, tolerance=tolerance
+    def find_gaps(candidate: Posting) -> Pauses:
+        until = min(clock.now(), domain.start_of_day(candidate.take_down_on))
+        return domain.find_display_gaps(
+            spans, vouched, posted_at=candidate.posted_at, until=until, tolerance=tolerance
         )
 
-    if any(pauses(one) for one in postings):  # rare, so the audit log is only queried then
-        vouched += [domain.Pause(row.begins, row.ends) for row in queries.vouched(session, since)]
-    return {one.id: found for one in postings if (found := pauses(one))}
+    if any(
+        find_gaps(posting) for posting in postings
+    ):  # rare, so the audit log is only queried then
+        vouched += [
+            domain.Pause(row.begins, row.ends)
+            for row in queries.list_vouched_periods(session, since)
+        ]
+    return {posting.id: gaps for posting in postings if (gaps := find_gaps(posting))}
 
 
-def answer(
-    session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int, shown: bool
+def resolve_display_gaps(
+    session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int, was_displayed: bool
 ) -> None:
     """Vouch that a notice was displayed during its gaps, or else repost it (rule K20).
 
@@ -398,39 +429,41 @@ def answer(
         DomainError: ``posting.not_asked`` when nobody needs to know.
         NotFound: when the posting is not about this meeting's minutes.
     """
-    found = _locked(session, meeting_id, posting_id)
-    pauses = unanswered(session, [found]).get(found.id)
+    posting = _lock_posting(session, meeting_id, posting_id)
+    pauses = map_unanswered_gaps(session, [posting]).get(posting.id)
     if pauses is None:
         raise DomainError("posting.not_asked")
-    if shown:
-        _vouch(session, actor, found, pauses)
-        if found.broken_at is not None:
-            count_after_all(session, actor=actor, posting=found)
+    if was_displayed:
+        _vouch(session, actor, posting, pauses)
+        if posting.broken_at is not None:
+            reinstate_posting(session, actor=actor, posting=posting)
         return
-    if found.broken_at is None:
+    if posting.broken_at is None:
         mark_broken(session, actor=actor, meeting_id=meeting_id, posting_id=posting_id)
     today = clock.today()
-    post_anew(session, actor=actor, meeting_id=meeting_id, posting_id=posting_id, posted_on=today)
+    repost_notice(
+        session, actor=actor, meeting_id=meeting_id, posting_id=posting_id, posted_on=today
+    )
 
 
 def _vouch(session: Session, actor: Actor | None, posting: Posting, pauses: Pauses) -> None:
     """Log that the actor vouches for the gaps; it covers every notice that was up then."""
     sentence = (
         f"intygade att anslaget på {posting.notice_board.name} visades "
-        f"{domain.between(pauses)}, då Klubba inte hade sett det"
+        f"{domain.describe_pauses(pauses)}, då Klubba inte hade sett det"
     )
-    _note(
+    _record_on_meeting(
         session,
         actor,
         posting.minutes_version.meeting_id,
         "vouched",
         sentence,
         posting=posting.id,
-        pauses=[[one.begins.isoformat(), one.ends.isoformat()] for one in pauses],
+        pauses=[[pause.begins.isoformat(), pause.ends.isoformat()] for pause in pauses],
     )
 
 
-def take_down_due(session: Session) -> None:
+def take_down_due_notices(session: Session) -> None:
     """Take down the digital notices whose appeal period is over, from midnight on (rule K20).
 
     One that may not have been displayed waits until somebody has answered; nothing is done right
@@ -438,23 +471,25 @@ def take_down_due(session: Session) -> None:
     """
     today = clock.today()
     due = [
-        one
-        for one in queries.still_up(session)
-        if one.notice_board.digital and one.broken_at is None and one.take_down_on <= today
+        posting
+        for posting in queries.list_active_postings(session)
+        if posting.notice_board.digital
+        and posting.broken_at is None
+        and posting.take_down_on <= today
     ]
     if not due or not clock_jumps.is_steady():
         return
-    asked = unanswered(session, due)
-    for one in due:
-        if one.id in asked:
+    gaps = map_unanswered_gaps(session, due)
+    for posting in due:
+        if posting.id in gaps:
             continue
-        one.taken_down_at = clock.now()
-        meeting_id = one.minutes_version.meeting_id
-        sentence = f"tog ned anslaget på {one.notice_board.name}"
-        _note(session, None, meeting_id, "taken_down", sentence, posting=one.id)
+        posting.taken_down_at = clock.now()
+        meeting_id = posting.minutes_version.meeting_id
+        sentence = f"tog ned anslaget på {posting.notice_board.name}"
+        _record_on_meeting(session, None, meeting_id, "taken_down", sentence, posting=posting.id)
         # The page itself shows it no more from midnight, whenever the worker comes to it.
-        behind = attested_behind(session, one)
-        prove_closing(session, None, one, behind, down_on=one.take_down_on)
+        minutes = get_posted_minutes(session, posting)
+        create_closing_proof(session, None, posting, minutes, down_on=posting.take_down_on)
         finish_when_all_are_down(session, None, meeting_id)
 
 
@@ -472,23 +507,25 @@ def register_taken_down(
         DomainError: on ``taken_down_on``; ``posting.is_digital``, ``posting.already_down``.
         NotFound: when the posting is not about this meeting's minutes.
     """
-    found = _locked(session, meeting_id, posting_id)
-    if found.notice_board.digital:
+    posting = _lock_posting(session, meeting_id, posting_id)
+    if posting.notice_board.digital:
         raise DomainError("posting.is_digital")
-    if found.taken_down_at is not None:
+    if posting.taken_down_at is not None:
         raise DomainError("posting.already_down")
-    if taken_down_on < found.take_down_on:
-        last = found.last_day.isoformat()
-        raise DomainError("posting.down_too_early", field="taken_down_on", day=last)
+    if taken_down_on < posting.take_down_on:
+        last_day = posting.last_day.isoformat()
+        raise DomainError("posting.down_too_early", field="taken_down_on", day=last_day)
     if taken_down_on > clock.today():
         raise DomainError("posting.in_future", field="taken_down_on")
-    found.taken_down_at = clock.now()
+    posting.taken_down_at = clock.now()
     sentence = (
-        f"registrerade att anslaget på {found.notice_board.name} togs ned "
+        f"registrerade att anslaget på {posting.notice_board.name} togs ned "
         f"{taken_down_on.isoformat()}"
     )
-    _note(session, actor, meeting_id, "taken_down", sentence)
-    prove_closing(session, actor, found, attested_behind(session, found), down_on=taken_down_on)
+    _record_on_meeting(session, actor, meeting_id, "taken_down", sentence)
+    create_closing_proof(
+        session, actor, posting, get_posted_minutes(session, posting), down_on=taken_down_on
+    )
     finish_when_all_are_down(session, actor, meeting_id)
 
 
@@ -499,11 +536,11 @@ def finish_when_all_are_down(session: Session, actor: Actor | None, meeting_id: 
     """
     session.flush()
     meeting = agenda_queries.get_meeting(session, meeting_id)
-    postings = queries.postings_about(session, meeting_id)
-    newest = {one.notice_board_id: one for one in postings}.values()
+    postings = queries.list_postings_about(session, meeting_id)
+    newest = {posting.notice_board_id: posting for posting in postings}.values()
     if meeting.state is not MeetingState.POSTED or not newest:
         return
-    if all(one.taken_down_at is not None and one.broken_at is None for one in newest):
+    if all(posting.taken_down_at is not None and posting.broken_at is None for posting in newest):
         sentence = "avslutade ärendegången: överklagandetiden är slut och anslaget är nedtaget"
         transition_meeting(
             session, actor=actor, meeting=meeting, event=MeetingEvent.FINISH, sentence=sentence
@@ -519,46 +556,54 @@ decided_at: Hook[[Session, int], tuple[domain.DecisionLine, ...]] = Hook()
 
 def verify_postings(session: Session) -> list[Verification]:
     """Verify that every notice still has the dates it was posted with (rules K19, K20)."""
-    told = queries.logged_postings(session)
-    postings = queries.every_posting(session)
+    logged = queries.map_logged_postings(session)
+    postings = queries.list_all_postings(session)
     findings = [
-        Finding(f"posting {one.id}", f"Anslaget om {one.paragraphs} från {one.meeting_on}: {what}")
-        for one in postings
-        for what in _wrong(one, told.get(one.id))
+        Finding(
+            f"posting {posting.id}",
+            f"Anslaget om {posting.paragraphs} från {posting.meeting_on}: {problem}",
+        )
+        for posting in postings
+        for problem in _iter_posting_problems(posting, logged.get(posting.id))
     ]
-    gone = sorted(set(told) - {one.id for one in postings})
+    missing_ids = sorted(set(logged) - {posting.id for posting in postings})
     findings += [
-        Finding(f"posting {number}", "Anslaget finns i loggen men har tagits bort.")
-        for number in gone
+        Finding(f"posting {posting_id}", "Anslaget finns i loggen men har tagits bort.")
+        for posting_id in missing_ids
     ]
     return [Verification(f"{len(postings)} anslag", tuple(findings))]
 
 
-def _wrong(one: Posting, told: str | None) -> Iterator[str]:
-    days = domain.period(one.posted_on)
-    if (one.last_day, one.take_down_on) != (days.last_day, days.take_down_on):
+def _iter_posting_problems(posting: Posting, log_sentence: str | None) -> Iterator[str]:
+    period = domain.compute_period(posting.posted_on)
+    if (posting.last_day, posting.take_down_on) != (period.last_day, period.take_down_on):
         yield (
-            f"dagarna stämmer inte, anslaget den {one.posted_on.isoformat()} ska sitta till och "
-            f"med den {days.last_day.isoformat()}."
+            f"dagarna stämmer inte, anslaget den {posting.posted_on.isoformat()} ska sitta "
+            "till och "
+            f"med den {period.last_day.isoformat()}."
         )
-    if one.posted_on > clock.local_date(one.posted_at):
+    if posting.posted_on > clock.local_date(posting.posted_at):
         yield "dagen för anslaget ligger efter den dag då det registrerades."
-    down = one.taken_down_at
-    if down and not one.broken_at and down < domain.midnight(one.take_down_on):
-        yield f"det togs ned före den {one.take_down_on.isoformat()}."
-    if told is None:
+    taken_down_at = posting.taken_down_at
+    if (
+        taken_down_at
+        and not posting.broken_at
+        and taken_down_at < domain.start_of_day(posting.take_down_on)
+    ):
+        yield f"det togs ned före den {posting.take_down_on.isoformat()}."
+    if log_sentence is None:
         yield "det finns inte i loggen."
-    elif one.last_day.isoformat() not in told:
+    elif posting.last_day.isoformat() not in log_sentence:
         yield "loggen anger en annan sista dag för överklagande."
-    proof: dict[str, Any] = (one.proof.data if one.proof else None) or {}
+    proof: dict[str, Any] = (posting.proof.data if posting.proof else None) or {}
     if "anslaget_tas_ned" not in proof:
         return
     # The proof's last day to appeal weighs all boards; this one's own is the day before it is down.
     take_down_on = date.fromisoformat(proof["anslaget_tas_ned"])
     for proved, stored in (
-        (date.fromisoformat(proof["anslaget_satts_upp"]), one.posted_on),
-        (take_down_on - timedelta(days=1), one.last_day),
-        (take_down_on, one.take_down_on),
+        (date.fromisoformat(proof["anslaget_satts_upp"]), posting.posted_on),
+        (take_down_on - timedelta(days=1), posting.last_day),
+        (take_down_on, posting.take_down_on),
     ):
         if proved != stored:
             yield f"beviset om anslag anger {proved} i stället för {stored}."

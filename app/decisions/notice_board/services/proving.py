@@ -25,7 +25,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.domain import ROLE_WORDS
 from app.association.register import services as register
 from app.decisions.notice_board import domain, queries
-from app.decisions.notice_board.documents import closing_context, proof_context
+from app.decisions.notice_board.documents import build_closing_context, build_proof_context
 from app.decisions.notice_board.domain import BOARD_PATH
 from app.decisions.notice_board.models import BoardWatch, Posting
 from app.documents import kinds
@@ -45,51 +45,51 @@ from app.meetings.minutes import services as minutes_services
 from app.meetings.minutes.domain.freezing import AttestedMinutes
 
 
-def board_address() -> str:
+def get_board_url() -> str:
     """Return where the digital board is read."""
     return absolute_url(BOARD_PATH)
 
 
-def attested_behind(session: Session, posting: Posting) -> AttestedMinutes:
+def get_posted_minutes(session: Session, posting: Posting) -> AttestedMinutes:
     """Return the attested minutes, or the § attested at once, that a notice is about."""
     version = minutes_queries.get_version(session, posting.minutes_version_id)
     return minutes_services.build_attested_minutes(session, version)
 
 
-def shown(session: Session, posting: Posting) -> domain.Shown | None:
+def load_display_record(session: Session, posting: Posting) -> domain.Shown | None:
     """Return how a digital notice has been displayed so far; None for other boards."""
     if not posting.notice_board.digital or not posting.reachable:
         return None
     until = min(
-        posting.broken_at or clock.now(), clock.now(), domain.midnight(posting.take_down_on)
+        posting.broken_at or clock.now(), clock.now(), domain.start_of_day(posting.take_down_on)
     )
-    spans = queries.spans(session, posting.posted_at)
-    return domain.shown(spans, posted_at=posting.posted_at, until=until)
+    spans = queries.list_watch_spans(session, posting.posted_at)
+    return domain.compute_display_record(spans, posted_at=posting.posted_at, until=until)
 
 
-def appeal_day_on(session: Session, posting: Posting) -> date | None:
+def find_appeal_deadline(session: Session, posting: Posting) -> date | None:
     """Return the last day to appeal as printed on a notice and its proofs, or None."""
-    period = queries.appeal_period(session, posting.minutes_version_id)
+    period = queries.get_appeal_period(session, posting.minutes_version_id)
     return period.day_on_notice(posting.last_day, reachable=posting.reachable)
 
 
-def prove_posting(
+def create_posting_proof(
     session: Session,
     actor: Actor | None,
     posting: Posting,
     minutes: AttestedMinutes,
     *,
-    again: bool,
+    is_repost: bool,
 ) -> None:
     """Make the proof that the notice was put up on this board and register it (rules K19, F7)."""
-    context = proof_context(
+    context = build_proof_context(
         posting,
         minutes,
         charter=organisation.get_charter(session),
-        address=board_address(),
-        signed_by=_official(session, actor),
-        replaces_broken=again,
-        appeal_until=appeal_day_on(session, posting),
+        address=get_board_url(),
+        signed_by=_resolve_certifier(session, actor),
+        replaces_broken=is_repost,
+        appeal_until=find_appeal_deadline(session, posting),
     )
     posting.proof_id = register.register_document(
         session,
@@ -97,7 +97,7 @@ def prove_posting(
         context,
         kinds.ANSLAGSBEVIS.properties(context, posting.posted_at),
         actor=actor,
-        filename=f"anslagsbevis-{_name(posting)}.docx",
+        filename=f"anslagsbevis-{_build_filename_stem(posting)}.docx",
         case_id=minutes.case_id,
         dated=posting.posted_on,
         content=f"Bevis om anslag {minutes.paragraphs}, {posting.notice_board.name}",
@@ -105,7 +105,7 @@ def prove_posting(
     ).id
 
 
-def prove_closing(
+def create_closing_proof(
     session: Session,
     actor: Actor | None,
     posting: Posting,
@@ -117,24 +117,24 @@ def prove_closing(
 
     ``down_on`` is the day when it came down. Of a broken notice, the proof says that it was broken.
     """
-    context = closing_context(
+    context = build_closing_context(
         posting,
         minutes,
         down_on=down_on,
         down_by=actor.name if actor else audit_log.SYSTEM_NAME,
-        address=board_address(),
-        signed_by=_official(session, actor),
-        appeal_until=appeal_day_on(session, posting),
-        shown=shown(session, posting),
+        address=get_board_url(),
+        signed_by=_resolve_certifier(session, actor),
+        appeal_until=find_appeal_deadline(session, posting),
+        display=load_display_record(session, posting),
         tolerance=timedelta(hours=organisation.get_charter(session).board_shown_tolerance_hours),
-        vouched=_vouched(session, posting) if posting.notice_board.digital else (),
+        vouched=_describe_vouches(session, posting) if posting.notice_board.digital else (),
     )
     posting.closing_proof_id = register.register_document(
         session,
         kinds.ANSLAGSTID,
         context,
         actor=actor,
-        filename=f"anslagstid-{_name(posting)}.docx",
+        filename=f"anslagstid-{_build_filename_stem(posting)}.docx",
         case_id=minutes.case_id,
         dated=down_on,
         content=f"Bevis om anslagstid {minutes.paragraphs}, {posting.notice_board.name}",
@@ -142,28 +142,28 @@ def prove_closing(
     ).id
 
 
-def _vouched(session: Session, posting: Posting) -> list[str]:
+def _describe_vouches(session: Session, posting: Posting) -> list[str]:
     """Describe in Swedish who has vouched for the notice's unmonitored periods."""
     return [
         f"{row.by} har den {format_day(clock.local_date(row.at))} intygat att "
-        f"anslaget visades {domain.between([domain.Pause(row.begins, row.ends)])}."
-        for row in queries.vouched(session, posting.posted_at)
-        if row.begins < domain.midnight(posting.take_down_on)
+        f"anslaget visades {domain.describe_pauses([domain.Pause(row.begins, row.ends)])}."
+        for row in queries.list_vouched_periods(session, posting.posted_at)
+        if row.begins < domain.start_of_day(posting.take_down_on)
     ]
 
 
-def _name(posting: Posting) -> str:
+def _build_filename_stem(posting: Posting) -> str:
     return f"{posting.meeting_on.isoformat()}-{posting.notice_board_id}"
 
 
-def _official(session: Session, actor: Actor | None) -> tuple[str, str]:
+def _resolve_certifier(session: Session, actor: Actor | None) -> tuple[str, str]:
     """Return the certifier's name and role: the acting office user, else the director."""
-    held = [role for role in Role if actor and role in actor.roles & OFFICE_ROLES]
-    if actor and held:
-        return actor.name, ROLE_WORDS[held[0]]
+    office_roles = [role for role in Role if actor and role in actor.roles & OFFICE_ROLES]
+    if actor and office_roles:
+        return actor.name, ROLE_WORDS[office_roles[0]]
     office = organisation.list_office_seats(session, clock.today())
     return next(
-        ((one.name, one.role_word) for one in office if one.role is Role.DIRECTOR), ("", "")
+        ((seat.name, seat.role_word) for seat in office if seat.role is Role.DIRECTOR), ("", "")
     )
 
 
@@ -174,20 +174,20 @@ def render_proof(session: Session, day: date, _paragraph: int | None) -> files.R
         DomainError: ``posting.nothing_posted``.
     """
     meeting = agenda_queries.get_meeting_on(session, day)
-    postings = queries.postings_about(session, meeting.id)
+    postings = queries.list_postings_about(session, meeting.id)
     file = postings[-1].proof if postings else None
     if file is None:
         raise DomainError("posting.nothing_posted")
     return files.RenderedFile(file.filename, Rendered(files.read_content(file), file.sha256, ()))
 
 
-OURSELVES = "Klubba"  # identifies our own monitoring requests
+OWN_USER_AGENT = "Klubba"  # identifies our own monitoring requests
 TIMEOUT = 3  # seconds
-MOST = 2_000_000  # bytes that are read of the page
+MAX_PAGE_BYTES = 2_000_000  # bytes that are read of the page
 _ANY_BOARD = f'href="{BOARD_PATH}/flode.xml"'  # on every notice board that Klubba shows
 
 
-class Look(Enum):
+class ProbeResult(Enum):
     """The result of fetching the notice board."""
 
     SHOWN = auto()  # every notice was there
@@ -195,7 +195,7 @@ class Look(Enum):
     UNKNOWN = auto()  # nobody could be asked, or somebody else answered
 
 
-def look(base_url: str, expected: Sequence[int]) -> Look:
+def probe_public_url(base_url: str, posting_ids: Sequence[int]) -> ProbeResult:
     """Fetch the board at its public URL, bypassing proxies, and check for the notices.
 
     A server may be unable to reach its own address though everybody else can: that says nothing
@@ -203,34 +203,44 @@ def look(base_url: str, expected: Sequence[int]) -> Look:
     """
     opener = build_opener(ProxyHandler({}))
     try:
-        asked = Request(  # noqa: S310 -- the address that the installation is configured with
-            base_url.rstrip("/") + BOARD_PATH, headers={"User-Agent": OURSELVES}
+        request = Request(  # noqa: S310 -- the address that the installation is configured with
+            base_url.rstrip("/") + BOARD_PATH, headers={"User-Agent": OWN_USER_AGENT}
         )
-        with opener.open(asked, timeout=TIMEOUT) as answer:
-            return _found(answer.read(MOST), expected)
+        with opener.open(request, timeout=TIMEOUT) as response:
+            return _classify_page(response.read(MAX_PAGE_BYTES), posting_ids)
     except HTTPError as error:
         error.close()
-        return Look.HIDDEN if error.code >= HTTPStatus.INTERNAL_SERVER_ERROR else Look.UNKNOWN
+        return (
+            ProbeResult.HIDDEN
+            if error.code >= HTTPStatus.INTERNAL_SERVER_ERROR
+            else ProbeResult.UNKNOWN
+        )
     except (OSError, ValueError, HTTPException):
-        return Look.UNKNOWN
+        return ProbeResult.UNKNOWN
 
 
-def look_inside(listening: socket.socket, base_url: str, expected: Sequence[int]) -> Look:
+def probe_local_socket(
+    listening: socket.socket, base_url: str, posting_ids: Sequence[int]
+) -> ProbeResult:
     """Fetch the board through the server's own socket, and check for the notices."""
-    connection = _Inside(listening)
-    headers = {"User-Agent": OURSELVES, "Host": urlsplit(base_url).netloc or "localhost"}
+    connection = _LocalConnection(listening)
+    headers = {"User-Agent": OWN_USER_AGENT, "Host": urlsplit(base_url).netloc or "localhost"}
     try:
         connection.request("GET", BOARD_PATH, headers=headers)
-        answer = connection.getresponse()
-        page = answer.read(MOST)
+        response = connection.getresponse()
+        page = response.read(MAX_PAGE_BYTES)
     except (OSError, ValueError, HTTPException):
-        return Look.UNKNOWN
+        return ProbeResult.UNKNOWN
     finally:
         connection.close()
-    return _found(page, expected) if answer.status == HTTPStatus.OK else Look.HIDDEN
+    return (
+        _classify_page(page, posting_ids)
+        if response.status == HTTPStatus.OK
+        else ProbeResult.HIDDEN
+    )
 
 
-class _Inside(HTTPConnection):
+class _LocalConnection(HTTPConnection):
     """A connection to a socket of this machine, by TCP or by file."""
 
     def __init__(self, listening: socket.socket) -> None:
@@ -244,15 +254,15 @@ class _Inside(HTTPConnection):
         self.sock.connect(address)
 
 
-def _found(page: bytes, expected: Sequence[int]) -> Look:
+def _classify_page(page: bytes, posting_ids: Sequence[int]) -> ProbeResult:
     text = page.decode("utf-8", "replace")
-    if all(f'id="anslag-{number}"' in text for number in expected):
-        return Look.SHOWN
-    return Look.HIDDEN if _ANY_BOARD in text else Look.UNKNOWN
+    if all(f'id="anslag-{posting_id}"' in text for posting_id in posting_ids):
+        return ProbeResult.SHOWN
+    return ProbeResult.HIDDEN if _ANY_BOARD in text else ProbeResult.UNKNOWN
 
 
-ABOUT = "notice_board"
-_A_WHILE = timedelta(minutes=45)
+WARNING_SUBJECT_TYPE = "notice_board"
+_WARN_AFTER = timedelta(minutes=45)
 
 
 def queue_warning_when_unseen(session: Session) -> None:
@@ -262,21 +272,27 @@ def queue_warning_when_unseen(session: Session) -> None:
     first.
     """
     now, today = clock.now(), clock.today()
-    up = [notice for notice in queries.notices(session, today) if notice.reachable]
-    if not up or not clock_jumps.is_settled():
+    notices = [notice for notice in queries.list_public_notices(session, today) if notice.reachable]
+    if not notices or not clock_jumps.is_settled():
         return
-    last = queries.last_watch(session, now)
-    posted_at = min(one.posted_at for one in up)
-    since = max(last.last_seen_at, posted_at) if last else posted_at
-    about = up[-1].id
-    told = outbox.messages_about(session, subject_type=ABOUT, subject_id=about)
-    if now - since < _A_WHILE or any(one.created_at >= since for one in told):
+    last_watch = queries.lock_latest_watch(session, now)
+    posted_at = min(active.posted_at for active in notices)
+    since = max(last_watch.last_seen_at, posted_at) if last_watch else posted_at
+    posting_id = notices[-1].id
+    earlier_warnings = outbox.messages_about(
+        session, subject_type=WARNING_SUBJECT_TYPE, subject_id=posting_id
+    )
+    if now - since < _WARN_AFTER or any(
+        message.created_at >= since for message in earlier_warnings
+    ):
         return
     people = {
-        one.email: one.name for one in organisation.list_office_seats(session, today) if one.email
+        seat.email: seat.name
+        for seat in organisation.list_office_seats(session, today)
+        if seat.email
     }
     email = render_email(
-        "decisions/notice_board/email/board_unreachable.txt", since=since, link=board_address()
+        "decisions/notice_board/email/board_unreachable.txt", since=since, link=get_board_url()
     )
     sender = organisation.get_association(session).name
     for address, name in people.items():
@@ -286,15 +302,15 @@ def queue_warning_when_unseen(session: Session) -> None:
             sender=sender,
             address=address,
             name=name,
-            subject_type=ABOUT,
-            subject_id=about,
+            subject_type=WARNING_SUBJECT_TYPE,
+            subject_id=posting_id,
         )
 
 
 log = logging.getLogger(__name__)
 
-SELDOM = timedelta(minutes=4)  # between two notes, however many web processes there are
-ONE_SPAN = timedelta(minutes=15)  # between two looks that count as the same span
+MIN_WRITE_INTERVAL = timedelta(minutes=4)  # between two notes, however many web processes there are
+MAX_GAP_IN_SPAN = timedelta(minutes=15)  # between two looks that count as the same span
 
 
 class Window:
@@ -306,14 +322,14 @@ class Window:
     def __init__(self) -> None:
         self._moments = memoryview(mmap.mmap(-1, mmap.PAGESIZE)).cast("d")
 
-    def _moment(self, place: int) -> datetime | None:
-        at = self._moments[place]
-        return datetime.fromtimestamp(at, UTC) if at else None
+    def _read_slot(self, slot: int) -> datetime | None:
+        timestamp = self._moments[slot]
+        return datetime.fromtimestamp(timestamp, UTC) if timestamp else None
 
     @property
     def read_at(self) -> datetime | None:
         """When somebody last got the page with its notices."""
-        at = self._moment(0)
+        at = self._read_slot(0)
         return None if at and at > clock.now() else at  # the clock was ahead then
 
     def read(self) -> None:
@@ -323,47 +339,49 @@ class Window:
     @property
     def out_of_reach_since(self) -> datetime | None:
         """Since when the public address has not shown the notices, to us or to anybody."""
-        since, read_at = self._moment(1), self.read_at
+        since, read_at = self._read_slot(1), self.read_at
         return None if since and read_at and read_at >= since else since
 
-    def looked(self, *, in_vain: bool) -> None:
+    def record_probe(self, *, failed: bool) -> None:
         """Record whether a probe of the public URL failed."""
-        if not in_vain:
+        if not failed:
             self._moments[1] = 0
         elif not self._moments[1]:
             self._moments[1] = clock.now().timestamp()
 
 
-def keep_watch(own: Window, listening: socket.socket | None = None) -> None:
+def check_board(state: Window, listening: socket.socket | None = None) -> None:
     """Probe the board and record when it last showed every notice (rule K20).
 
     When the public address cannot be asked from here, what the server itself shows counts.
     """
     with db.new_session(read_only=True) as session:
-        expected = [row.id for row in queries.notices(session, clock.today()) if row.reachable]
+        expected = [
+            row.id for row in queries.list_public_notices(session, clock.today()) if row.reachable
+        ]
     if not expected:
-        own.looked(in_vain=False)
+        state.record_probe(failed=False)
         return
-    address = settings().base_url
-    found = look(address, expected)
-    own.looked(in_vain=found is not Look.SHOWN)
-    if found is Look.UNKNOWN and listening is not None:
-        found = look_inside(listening, address, expected)
-    at = clock.now() if found is Look.SHOWN else own.read_at
-    if found is not Look.SHOWN:
+    base_url = settings().base_url
+    probe = probe_public_url(base_url, expected)
+    state.record_probe(failed=probe is not ProbeResult.SHOWN)
+    if probe is ProbeResult.UNKNOWN and listening is not None:
+        probe = probe_local_socket(listening, base_url, expected)
+    seen_at = clock.now() if probe is ProbeResult.SHOWN else state.read_at
+    if probe is not ProbeResult.SHOWN:
         log.warning("Den publika anslagstavlan visade inte sina anslag.")
-    if at is not None and clock_jumps.is_steady():
+    if seen_at is not None and clock_jumps.is_steady():
         with db.new_transaction() as session:
-            note_seen(session, at=at)
+            record_seen(session, at=seen_at)
 
 
-def note_seen(session: Session, *, at: datetime) -> None:
+def record_seen(session: Session, *, at: datetime) -> None:
     """Note that the board was seen: the last span grows, or a new one begins after a break."""
-    last = queries.last_watch(session, at)
-    if last is None or at - last.last_seen_at > ONE_SPAN:
+    last_watch = queries.lock_latest_watch(session, at)
+    if last_watch is None or at - last_watch.last_seen_at > MAX_GAP_IN_SPAN:
         session.add(BoardWatch(first_seen_at=at, last_seen_at=at, longest_pause=0))
-    elif at - last.last_seen_at >= SELDOM:
-        pause = int((at - last.last_seen_at).total_seconds())
-        last.longest_pause = max(last.longest_pause, pause)
-        last.last_seen_at = at
+    elif at - last_watch.last_seen_at >= MIN_WRITE_INTERVAL:
+        pause = int((at - last_watch.last_seen_at).total_seconds())
+        last_watch.longest_pause = max(last_watch.longest_pause, pause)
+        last_watch.last_seen_at = at
     session.flush()

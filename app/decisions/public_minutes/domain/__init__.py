@@ -42,7 +42,7 @@ KIND_WORDS: Mapping[Kind, str] = {
     Kind.CONFIDENTIALITY: "sekretess",
     Kind.PERSONAL_DATA: "personuppgift",
 }
-IN_THE_LOG: Mapping[Kind, str] = {
+LOG_LABELS: Mapping[Kind, str] = {
     Kind.PERSONAL_NUMBER: "ett personnummer",
     Kind.TELEPHONE: "ett telefonnummer",
     Kind.EMAIL: "en e-postadress",
@@ -115,7 +115,7 @@ class Passage:
         return self.start == self.end
 
 
-def mark_of(key: str) -> str:
+def hash_finding_key(key: str) -> str:
     """Shorten a finding's key to an identifier for URLs and forms."""
     return hashlib.sha256(key.encode()).hexdigest()[:12]
 
@@ -159,18 +159,18 @@ class MarkedName(NamedTuple):
     provision: str
 
 
-def mask_word(kind: Kind, provision: str = "") -> str:
+def format_mask(kind: Kind, provision: str = "") -> str:
     """Return "[maskat: personnummer]" or "[maskat: sekretess, 26 kap. 1 § OSL]"."""
     clean = provision.translate({ord("["): None, ord("]"): None}).strip()
     return f"[maskat: {KIND_WORDS[kind]}{f', {clean}' if clean else ''}]"
 
 
-def explanation(why: str) -> str:
+def explain_mask(mask_label: str) -> str:
     """Explain in a Swedish sentence why something was masked, given the mask's label."""
-    known = _EXPLANATIONS.get(why)
-    if known:
-        return known
-    provision = why.removeprefix(KIND_WORDS[Kind.CONFIDENTIALITY]).lstrip(", ")
+    standard_text = _EXPLANATIONS.get(mask_label)
+    if standard_text:
+        return standard_text
+    provision = mask_label.removeprefix(KIND_WORDS[Kind.CONFIDENTIALITY]).lstrip(", ")
     return f"Uppgiften omfattas av sekretess ({provision})." if provision else "Sekretess."
 
 
@@ -240,7 +240,7 @@ FIELD_WORDS: Mapping[str, str] = {
 _NOT_TEXT = frozenset({"tal", "nummer", "dnr", "datum", "sammantradesdatum", "paragrafspann"})
 
 
-def public_data(
+def build_public_snapshot(
     frozen: Mapping[str, Any],
     *,
     signed: Sequence[tuple[str, str, str, str]],
@@ -251,48 +251,54 @@ def public_data(
     ``signed`` is (name, role, §§ when not all, ISO day) of each signature, told without any mark;
     ``corrections`` are sentences by the number of the §.
     """
-    told = corrections or {}
+    corrections_by_number = corrections or {}
     return {
         **{name: frozen.get(name, "") for name in _FRONT},
         "forbund": {"namn": frozen["forbund"]["namn"]},
-        **{name: [_person(one) for one in frozen.get(name, ())] for name in _PEOPLE},
-        "justerat": [signed_sentence(*one) for one in signed],
-        "paragrafer": [_paragraph(one, told.get(one["tal"], ())) for one in frozen["paragrafer"]],
+        **{
+            name: [_select_person_fields(person) for person in frozen.get(name, ())]
+            for name in _PEOPLE
+        },
+        "justerat": [describe_signature(*signature) for signature in signed],
+        "paragrafer": [
+            _select_paragraph_fields(paragraph, corrections_by_number.get(paragraph["tal"], ()))
+            for paragraph in frozen["paragrafer"]
+        ],
     }
 
 
-def signed_sentence(name: str, role: str, spans: str, day: str) -> str:
+def describe_signature(name: str, role: str, spans: str, day: str) -> str:
     """Return "Justerat av Bo Almqvist, ordförande (§§ 57–63), den 28 november 2016."."""
     signed = f"{role} ({spans})" if spans else role
     return f"Justerat av {name}, {signed}, den {format_day(date.fromisoformat(day))}."
 
 
-def _person(one: Mapping[str, Any]) -> Data:
-    return {name: one[name] for name in _PERSON if name in one}
+def _select_person_fields(person: Mapping[str, Any]) -> Data:
+    return {name: person[name] for name in _PERSON if name in person}
 
 
-def _paragraph(one: Mapping[str, Any], corrections: Sequence[str]) -> Data:
+def _select_paragraph_fields(paragraph: Mapping[str, Any], corrections: Sequence[str]) -> Data:
     return {
-        **{name: one[name] for name in ("tal", "nummer", "rubrik", "dnr")},
-        **{name: one.get(name, "") for name in PARAGRAPH_WORDS},
-        **{name: one.get(name, []) for name in PARAGRAPH_LISTS},
-        "bilagor": [{"text": annex["text"]} for annex in one["bilagor"]],
+        **{name: paragraph[name] for name in ("tal", "nummer", "rubrik", "dnr")},
+        **{name: paragraph.get(name, "") for name in PARAGRAPH_WORDS},
+        **{name: paragraph.get(name, []) for name in PARAGRAPH_LISTS},
+        "bilagor": [{"text": annex["text"]} for annex in paragraph["bilagor"]],
         "rattelser": list(corrections),
     }
 
 
-def texts(value: Any, *steps: str) -> Iterator[tuple[str, str]]:
+def iter_texts(node: Any, *steps: str) -> Iterator[tuple[str, str]]:
     """Yield (path, text) for every readable text in a snapshot, in order."""
-    if isinstance(value, str):
-        if value:
-            yield ".".join(steps), value
-    elif isinstance(value, Mapping | Sequence):
-        for name, inner in value.items() if isinstance(value, Mapping) else enumerate(value):
+    if isinstance(node, str):
+        if node:
+            yield ".".join(steps), node
+    elif isinstance(node, Mapping | Sequence):
+        for name, inner in node.items() if isinstance(node, Mapping) else enumerate(node):
             if name not in _NOT_TEXT:
-                yield from texts(inner, *steps, str(name))
+                yield from iter_texts(inner, *steps, str(name))
 
 
-def part_of(path: str) -> str:
+def get_path_part(path: str) -> str:
     """Return the part that a path lies in: "bakgrund" of "paragrafer.3.bakgrund.0.stycke"."""
     steps = path.split(".")
     part = steps[2] if steps[0] == "paragrafer" else steps[0]
@@ -304,31 +310,31 @@ def part_of(path: str) -> str:
     }.get(part, part)
 
 
-def where(data: Mapping[str, Any], path: str) -> str:
+def describe_path(snapshot: Mapping[str, Any], path: str) -> str:
     """Return in words where a path leads: "§ 63, Bakgrund", "Första sidan, Plats och tid"."""
     steps = path.split(".")
     if steps[0] != "paragrafer":
         return f"Första sidan, {FIELD_WORDS.get(steps[0], 'Sidhuvud')}"
-    label = str(data["paragrafer"][int(steps[1])]["nummer"])
-    return f"{label}, {FIELD_WORDS[part_of(path)]}" if len(steps) > 2 else label  # noqa: PLR2004
+    label = str(snapshot["paragrafer"][int(steps[1])]["nummer"])
+    return f"{label}, {FIELD_WORDS[get_path_part(path)]}" if len(steps) > 2 else label  # noqa: PLR2004
 
 
-def anchor(label: str) -> str:
+def build_anchor(label: str) -> str:
     """Return the id of a § on its page: "p-63" from "§ 63", "p-63-2026" from "§ 63/2026"."""
-    kept = "".join(sign if sign.isalnum() else " " for sign in label.replace("§", ""))
-    return "-".join(["p", *kept.split()])
+    words = "".join(char if char.isalnum() else " " for char in label.replace("§", ""))
+    return "-".join(["p", *words.split()])
 
 
-def plain(paragraph: Mapping[str, Any]) -> str:
+def build_search_text(paragraph: Mapping[str, Any]) -> str:
     """Return the text of a § for the search, a line each, without the words before every list."""
     return "\n".join(
         text
-        for path, text in texts(paragraph)
+        for path, text in iter_texts(paragraph)
         if path not in PARAGRAPH_WORDS and not path.endswith(".lank")
     )
 
 
-def last_day_default(published_on: date, months: int) -> date | None:
+def compute_unpublish_day(published_on: date, months: int) -> date | None:
     """Return the day when publication ends, so many months later; None without an end.
 
     The last day of a shorter month stands in for a day that it lacks.
@@ -347,28 +353,28 @@ class Piece:
     hit: bool = False
 
 
-def highlighted(text: str, wanted: Iterable[str]) -> list[Piece]:
+def highlight_matches(text: str, search_words: Iterable[str]) -> list[Piece]:
     """Return the text around the first hit in pieces, every hit of any of the words marked.
 
     Without a hit, the beginning of the text.
     """
     flat = " ".join(text.split())
-    words = [re.escape(" ".join(word.split())) for word in wanted if word.strip()]
-    found = re.compile("|".join(sorted(words, key=len, reverse=True)), re.IGNORECASE)
-    first = found.search(flat) if words else None
-    middle = first.start() if first else 0
-    start, end = _cut(flat, middle)
-    shown = flat[start:end]
+    words = [re.escape(" ".join(word.split())) for word in search_words if word.strip()]
+    pattern = re.compile("|".join(sorted(words, key=len, reverse=True)), re.IGNORECASE)
+    first_hit = pattern.search(flat) if words else None
+    middle = first_hit.start() if first_hit else 0
+    start, end = _find_excerpt_bounds(flat, middle)
+    excerpt = flat[start:end]
     pieces = [Piece("… ")] if start else []
-    at = 0
-    for hit in found.finditer(shown) if first else ():
-        pieces += [Piece(shown[at : hit.start()]), Piece(hit[0], hit=True)]
-        at = hit.end()
-    pieces += [Piece(shown[at:]), Piece(" …" if end < len(flat) else "")]
+    position = 0
+    for hit in pattern.finditer(excerpt) if first_hit else ():
+        pieces += [Piece(excerpt[position : hit.start()]), Piece(hit[0], hit=True)]
+        position = hit.end()
+    pieces += [Piece(excerpt[position:]), Piece(" …" if end < len(flat) else "")]
     return [piece for piece in pieces if piece.text]
 
 
-def _cut(flat: str, middle: int) -> tuple[int, int]:
+def _find_excerpt_bounds(flat: str, middle: int) -> tuple[int, int]:
     """Return where the shown part begins and ends, between words."""
     start = flat.rfind(" ", 0, max(0, middle - _AROUND)) + 1 if middle > _AROUND else 0
     end = flat.find(" ", middle + 2 * _AROUND)

@@ -43,15 +43,19 @@ _SECRET = re.compile(
 )
 
 
-def findings(
-    data: Mapping[str, Any], marks: Marks | None = None, names: Iterable[MarkedName] = ()
+def list_findings(
+    snapshot: Mapping[str, Any], marks: Marks | None = None, names: Iterable[MarkedName] = ()
 ) -> list[SecrecyFinding]:
     """List everything in a public snapshot that needs a masking decision, in order.
 
     A finding about a whole confidential § comes before the others in that §.
     """
-    unsorted = [*_numbers(data), *_confidential(data, marks or {}), *find_names(data, names)]
-    order = {path: at for at, (path, _) in enumerate(domain.texts(data))}
+    unsorted = [
+        *_iter_pattern_findings(snapshot),
+        *_iter_confidential_findings(snapshot, marks or {}),
+        *find_names(snapshot, names),
+    ]
+    order = {path: index for index, (path, _) in enumerate(domain.iter_texts(snapshot))}
     return sorted(
         unsorted,
         key=lambda finding: (
@@ -63,102 +67,117 @@ def findings(
     )
 
 
-def numbers_left(data: Mapping[str, Any], held: Iterable[Decision] = ()) -> list[str]:
+def list_remaining_personal_numbers(
+    snapshot: Mapping[str, Any], decisions: Iterable[Decision] = ()
+) -> list[str]:
     """List where something still looks like a personnummer: "§ 63, Bakgrund" (rule GDPR).
 
     Matches that one of the ``decisions`` declares not to be a personnummer are not counted.
     """
-    no_numbers = Counter(
-        one.passage.path
-        for one in held
-        if one.kind is Kind.PERSONAL_NUMBER and one.verdict is Verdict.STAND
+    cleared_counts = Counter(
+        decision.passage.path
+        for decision in decisions
+        if decision.kind is Kind.PERSONAL_NUMBER and decision.verdict is Verdict.STAND
     )
     return [
-        domain.where(data, path)
-        for path, text in domain.texts(data)
-        if len(personal_number_spans(text)) > no_numbers[path]
+        domain.describe_path(snapshot, path)
+        for path, text in domain.iter_texts(snapshot)
+        if len(personal_number_spans(text)) > cleared_counts[path]
     ]
 
 
-def _numbers(data: Mapping[str, Any]) -> Iterator[SecrecyFinding]:
-    for path, text in domain.texts(data):
-        for kind, span in spans(text):
-            yield _point_at(data, path, text, kind, span)
+def _iter_pattern_findings(snapshot: Mapping[str, Any]) -> Iterator[SecrecyFinding]:
+    for path, text in domain.iter_texts(snapshot):
+        for kind, span in find_sensitive_spans(text):
+            yield _build_finding(snapshot, path, text, kind, span)
 
 
-def find_names(data: Mapping[str, Any], names: Iterable[MarkedName]) -> list[SecrecyFinding]:
+def find_names(snapshot: Mapping[str, Any], names: Iterable[MarkedName]) -> list[SecrecyFinding]:
     """Return each mention of a marked case's name; its own §§ are judged whole (rule O3)."""
     by_key = {}
     for marked in names:
         pattern = compile_names([marked.name])
-        ground = _register(marked.case_number, {marked.case_number: [marked.provision]})
-        for path, text in domain.texts(data):
+        ground = _describe_register_mark(
+            marked.case_number, {marked.case_number: [marked.provision]}
+        )
+        for path, text in domain.iter_texts(snapshot):
             place = Passage(path).place
-            if place is None or data["paragrafer"][place]["dnr"] != marked.case_number:
+            if place is None or snapshot["paragrafer"][place]["dnr"] != marked.case_number:
                 for match in pattern.finditer(text):
-                    finding = _point_at(data, path, text, Kind.CONFIDENTIALITY, match.span())
+                    finding = _build_finding(
+                        snapshot, path, text, Kind.CONFIDENTIALITY, match.span()
+                    )
                     by_key[finding.key] = replace(
                         finding, grounds=(ground,), provision=marked.provision
                     )
     return list(by_key.values())
 
 
-def _point_at(
-    data: Mapping[str, Any], path: str, text: str, kind: Kind, span: Span
+def _build_finding(
+    snapshot: Mapping[str, Any], path: str, text: str, kind: Kind, span: Span
 ) -> SecrecyFinding:
     start, end = span
     return SecrecyFinding(
         f"{kind}:{path}:{start}-{end}",
         kind,
         Passage(path, start, end),
-        domain.where(data, path),
+        domain.describe_path(snapshot, path),
         ("…" if start > _CONTEXT else "") + text[max(0, start - _CONTEXT) : start],
         text[start:end],
         text[end : end + _CONTEXT] + ("…" if end + _CONTEXT < len(text) else ""),
     )
 
 
-def spans(text: str) -> list[tuple[Kind, Span]]:
+def find_sensitive_spans(text: str) -> list[tuple[Kind, Span]]:
     """Return the personnummer, telephone numbers and e-mail addresses of a text, none twice."""
-    taken: list[tuple[Kind, Span]] = []
-    for kind, found in (
+    matches: list[tuple[Kind, Span]] = []
+    for kind, candidates in (
         (Kind.PERSONAL_NUMBER, personal_number_spans(text)),
         (Kind.EMAIL, [match.span() for match in _EMAIL.finditer(text)]),
-        (Kind.TELEPHONE, [m.span() for m in _TELEPHONE.finditer(text) if _is_telephone(m)]),
+        (
+            Kind.TELEPHONE,
+            [match.span() for match in _TELEPHONE.finditer(text) if _is_telephone(match)],
+        ),
     ):
-        taken += [(kind, span) for span in found if not _overlaps(span, taken)]
-    return sorted(taken, key=lambda one: one[1])
+        matches += [(kind, span) for span in candidates if not _overlaps(span, matches)]
+    return sorted(matches, key=lambda entry: entry[1])
 
 
 def _overlaps(span: Span, taken: Iterable[tuple[Kind, Span]]) -> bool:
     return any(span[0] < end and start < span[1] for _, (start, end) in taken)
 
 
-def _is_telephone(found: re.Match[str]) -> bool:
-    before = found.string[: found.start()].rstrip(" \u00a0")
-    if before[-1:].isdecimal() and _THOUSANDS.fullmatch(found[0]):
+def _is_telephone(match: re.Match[str]) -> bool:
+    before = match.string[: match.start()].rstrip(" \u00a0")
+    if before[-1:].isdecimal() and _THOUSANDS.fullmatch(match[0]):
         return False
-    digits = re.sub(r"\D", "", found[0].replace("(0)", ""))
+    digits = re.sub(r"\D", "", match[0].replace("(0)", ""))
     abroad = re.match(r"(?:00)?46", digits)
     national = f"0{digits[abroad.end() :]}" if abroad else digits
     return len(national) in _NATIONAL
 
 
-def _confidential(data: Mapping[str, Any], marks: Marks) -> Iterator[SecrecyFinding]:
+def _iter_confidential_findings(
+    snapshot: Mapping[str, Any], marks: Marks
+) -> Iterator[SecrecyFinding]:
     """Yield each § that may be secret, by closed doors, wording or the register (rule O3)."""
-    if data["dnr"] in marks:
-        front = _register(data["dnr"], marks)
-        yield _confidentiality("dnr", "Första sidan", [front], marks[data["dnr"]])
-    for place, one in enumerate(data["paragrafer"]):
-        registered = [_register(one["dnr"], marks)] if one["dnr"] in marks else []
-        grounds = [*registered, *dict.fromkeys(_grounds_in(one))]
+    if snapshot["dnr"] in marks:
+        front = _describe_register_mark(snapshot["dnr"], marks)
+        yield _build_confidential_finding("dnr", "Första sidan", [front], marks[snapshot["dnr"]])
+    for place, paragraph in enumerate(snapshot["paragrafer"]):
+        registered = (
+            [_describe_register_mark(paragraph["dnr"], marks)] if paragraph["dnr"] in marks else []
+        )
+        grounds = [*registered, *dict.fromkeys(_iter_secrecy_grounds(paragraph))]
         if grounds:
-            provisions = marks.get(one["dnr"], ())
+            provisions = marks.get(paragraph["dnr"], ())
             path = f"paragrafer.{place}"
-            yield _confidentiality(path, domain.where(data, path), grounds, provisions)
+            yield _build_confidential_finding(
+                path, domain.describe_path(snapshot, path), grounds, provisions
+            )
 
 
-def _confidentiality(
+def _build_confidential_finding(
     path: str, place: str, grounds: Sequence[str], provisions: Sequence[str]
 ) -> SecrecyFinding:
     # A new ground asks again: it is part of what the decision was about.
@@ -173,19 +192,19 @@ def _confidentiality(
     )
 
 
-def _register(number: str, marks: Marks) -> str:
+def _describe_register_mark(number: str, marks: Marks) -> str:
     provisions = "; ".join(marks[number])
     return f"Ärendet {number} är sekretessmarkerat i diariet ({provisions})."
 
 
-def _grounds_in(one: Mapping[str, Any]) -> Iterator[str]:
+def _iter_secrecy_grounds(paragraph: Mapping[str, Any]) -> Iterator[str]:
     """Yield what in the text of the § speaks of secrecy."""
-    for path, text in domain.texts(one):
+    for path, text in domain.iter_texts(paragraph):
         if _CLOSED.search(text):
             yield "Ärendet behandlades inom stängda dörrar."
         secret = _SECRET.search(text)
         if secret:
-            part = domain.part_of(f"paragrafer.0.{path}")
+            part = domain.get_path_part(f"paragrafer.0.{path}")
             yield f"Texten nämner ”{secret[0]}” ({domain.FIELD_WORDS[part].lower()})."
 
 
@@ -196,17 +215,19 @@ _NO_REASON = {
 _SHORTEST = 2  # letters that may be masked by hand
 
 
-def in_force(decisions: Iterable[Decision]) -> dict[str, Decision]:
+def map_decisions_in_force(decisions: Iterable[Decision]) -> dict[str, Decision]:
     """Return the decision that holds about each key: the latest, unless it was undone."""
-    latest = {one.key: one for one in decisions}
-    return {key: one for key, one in latest.items() if one.verdict is not Verdict.UNDONE}
+    latest = {decision.key: decision for decision in decisions}
+    return {
+        key: decision for key, decision in latest.items() if decision.verdict is not Verdict.UNDONE
+    }
 
 
-def undecided(
-    found: Iterable[SecrecyFinding], held: Mapping[str, Decision]
+def list_undecided(
+    findings: Iterable[SecrecyFinding], decisions: Mapping[str, Decision]
 ) -> list[SecrecyFinding]:
     """Return the findings that nobody has decided about."""
-    return [one for one in found if one.key not in held]
+    return [finding for finding in findings if finding.key not in decisions]
 
 
 def check_verdict(
@@ -223,7 +244,7 @@ def check_verdict(
         raise DomainError(_NO_REASON.get(finding.kind, "disclosure.no_reason"), field="reason")
     if verdict is Verdict.MASK and secret:
         check_provision(provision)
-    check_words(finding.text, reason=reason, provision=provision)
+    check_no_leak(finding.text, reason=reason, provision=provision)
 
 
 def check_provision(provision: str) -> None:
@@ -232,7 +253,7 @@ def check_provision(provision: str) -> None:
         raise DomainError("disclosure.no_provision", field="provision")
 
 
-def check_words(masked: str, **words: str) -> None:
+def check_no_leak(masked_text: str, **words: str) -> None:
     """Reject a reason or provision that reveals the masked text, since they are logged.
 
     Raises:
@@ -241,12 +262,12 @@ def check_words(masked: str, **words: str) -> None:
     for field, text in words.items():
         if personal_number_spans(text):
             raise DomainError("disclosure.holds_number", field=field)
-        if masked and masked.casefold() in text.casefold():
+        if masked_text and masked_text.casefold() in text.casefold():
             raise DomainError("disclosure.holds_masked", field=field)
 
 
-def occurrences(
-    data: Mapping[str, Any], *, place: int | None, part: str, text: str
+def find_occurrences(
+    snapshot: Mapping[str, Any], *, place: int | None, part: str, text: str
 ) -> list[Passage]:
     """Find every occurrence of a text in a § or on the front page.
 
@@ -255,104 +276,112 @@ def occurrences(
     Raises:
         DomainError: on ``text`` when it is too short or does not stand there.
     """
-    wanted = text.strip()
-    if len(wanted) < _SHORTEST:
+    needle = text.strip()
+    if len(needle) < _SHORTEST:
         raise DomainError("disclosure.too_short", field="text")
-    found = _passages(data, place, part, wanted)
-    if not found:
+    passages = _search_passages(snapshot, place, part, needle)
+    if not passages:
         raise DomainError("disclosure.not_there", field="text")
-    return found
+    return passages
 
 
-def _passages(data: Mapping[str, Any], place: int | None, part: str, text: str) -> list[Passage]:
+def _search_passages(
+    snapshot: Mapping[str, Any], place: int | None, part: str, text: str
+) -> list[Passage]:
     pattern = r"\s+".join(map(re.escape, text.split()))  # nobody sees which space is hard
     return [
         Passage(path, *hit.span())
-        for path, whole in domain.texts(data)
-        if Passage(path).place == place and part in {"", domain.part_of(path)}
+        for path, whole in domain.iter_texts(snapshot)
+        if Passage(path).place == place and part in {"", domain.get_path_part(path)}
         for hit in re.finditer(pattern, whole)
     ]
 
 
-def _quoted(data: Mapping[str, Any], masks: Iterable[Decision]) -> Iterator[Decision]:
+def _iter_correction_masks(
+    snapshot: Mapping[str, Any], masks: Iterable[Decision]
+) -> Iterator[Decision]:
     """Yield the same masks in the rättelser of their §§, which quote them and come later."""
-    texts = dict(domain.texts(data))
-    for one in masks:
-        if words := texts.get(one.passage.path, "")[one.passage.start : one.passage.end].strip():
-            for passage in _passages(data, one.passage.place, "rattelser", words):
-                yield replace(one, passage=passage)
+    texts = dict(domain.iter_texts(snapshot))
+    for mask in masks:
+        if words := texts.get(mask.passage.path, "")[mask.passage.start : mask.passage.end].strip():
+            for passage in _search_passages(snapshot, mask.passage.place, "rattelser", words):
+                yield replace(mask, passage=passage)
 
 
-def masked(data: Mapping[str, Any], held: Mapping[str, Decision]) -> Data:
+def apply_masks(snapshot: Mapping[str, Any], decisions_by_key: Mapping[str, Decision]) -> Data:
     """Return a copy of the snapshot with each masked passage replaced by its reason."""
-    made: Data = copy.deepcopy(dict(data))
-    wanted = [one for one in held.values() if one.verdict is Verdict.MASK]
-    by_path: dict[str, list[Decision]] = {}
-    for one in (*wanted, *_quoted(data, wanted)):
-        if not one.passage.whole:
-            by_path.setdefault(one.passage.path, []).append(one)
-    for path, decisions in by_path.items():
-        _put(made, path, decisions)
-    for one in wanted:
-        if one.passage.whole and one.passage.place is not None:
-            _mask_paragraph(made["paragrafer"][one.passage.place], one)
-    return made
+    public: Data = copy.deepcopy(dict(snapshot))
+    masks = [decision for decision in decisions_by_key.values() if decision.verdict is Verdict.MASK]
+    masks_by_path: dict[str, list[Decision]] = {}
+    for decision in (*masks, *_iter_correction_masks(snapshot, masks)):
+        if not decision.passage.whole:
+            masks_by_path.setdefault(decision.passage.path, []).append(decision)
+    for path, decisions in masks_by_path.items():
+        _mask_text_at(public, path, decisions)
+    for decision in masks:
+        if decision.passage.whole and decision.passage.place is not None:
+            _mask_paragraph(public["paragrafer"][decision.passage.place], decision)
+    return public
 
 
-def _put(data: Any, path: str, decisions: Sequence[Decision]) -> None:
-    *steps, last = [int(step) if step.isdecimal() else step for step in path.split(".")]
+def _mask_text_at(node: Any, path: str, decisions: Sequence[Decision]) -> None:
+    *steps, key = [int(step) if step.isdecimal() else step for step in path.split(".")]
     for step in steps:
-        data = data[step]
-    masks = _masks(decisions)
-    text = data[last]
+        node = node[step]
+    masks = _merge_masks(decisions)
+    text = node[key]
     for start, end, word in reversed(masks):
         text = f"{text[:start]}{word}{text[end:]}"
-    data[last] = text
-    if isinstance(data, dict) and "utseende" in data:
-        data["utseende"] = [_look_beside(masks, one) for one in data["utseende"]]
+    node[key] = text
+    if isinstance(node, dict) and "utseende" in node:
+        node["utseende"] = [_shift_style(masks, style) for style in node["utseende"]]
 
 
-def _masks(decisions: Sequence[Decision]) -> list[tuple[int, int, str]]:
+def _merge_masks(decisions: Sequence[Decision]) -> list[tuple[int, int, str]]:
     """Return (start, end, replacement) spans; overlapping ones merge under the first label."""
     masks: list[tuple[int, int, str]] = []
-    for one in sorted(decisions, key=lambda d: (d.passage.start, -d.passage.end)):
-        start, end = one.passage.start, one.passage.end
+    for decision in sorted(
+        decisions, key=lambda candidate: (candidate.passage.start, -candidate.passage.end)
+    ):
+        start, end = decision.passage.start, decision.passage.end
         if masks and start < masks[-1][1]:
             masks[-1] = (masks[-1][0], max(masks[-1][1], end), masks[-1][2])
         else:
-            masks.append((start, end, domain.mask_word(one.kind, one.provision)))
+            masks.append((start, end, domain.format_mask(decision.kind, decision.provision)))
     return masks
 
 
-def _look_beside(masks: Sequence[tuple[int, int, str]], look: Data) -> Data:
+def _shift_style(masks: Sequence[tuple[int, int, str]], style: Data) -> Data:
     """Shift a bold, italic or link span to match the text after masking."""
 
-    def moved(edge: int) -> int:
-        by = 0
+    def shift(edge: int) -> int:
+        offset = 0
         for start, end, word in masks:
             if edge >= end:
-                by += len(word) - (end - start)
+                offset += len(word) - (end - start)
             elif edge > start:
-                return start + by + (len(word) if edge == look["till"] else 0)
-        return edge + by
+                return start + offset + (len(word) if edge == style["till"] else 0)
+        return edge + offset
 
-    if "lank" in look and any(
-        look["fran"] < end and start < look["till"] for start, end, _ in masks
+    if "lank" in style and any(
+        style["fran"] < end and start < style["till"] for start, end, _ in masks
     ):
-        look = {**look, "lank": ""}  # its address may tell what its words did
-    return {**look, "fran": moved(look["fran"]), "till": moved(look["till"])}
+        style = {**style, "lank": ""}  # its address may tell what its words did
+    return {**style, "fran": shift(style["fran"]), "till": shift(style["till"])}
 
 
-def _mask_paragraph(one: Data, decision: Decision) -> None:
+def _mask_paragraph(paragraph: Data, decision: Decision) -> None:
     """Mask a whole secret § in place, leaving only its number and case number."""
-    word = domain.mask_word(decision.kind, decision.provision)
-    one.update(dict.fromkeys(domain.PARAGRAPH_WORDS, ""))
-    one.update({name: [] for name in domain.PARAGRAPH_LISTS})
-    one.update(rubrik=word, bakgrund=[{"stycke": word}])
+    word = domain.format_mask(decision.kind, decision.provision)
+    paragraph.update(dict.fromkeys(domain.PARAGRAPH_WORDS, ""))
+    paragraph.update({name: [] for name in domain.PARAGRAPH_LISTS})
+    paragraph.update(rubrik=word, bakgrund=[{"stycke": word}])
 
 
 def check_publishable(
-    data: Mapping[str, Any], found: Sequence[SecrecyFinding], held: Mapping[str, Decision]
+    snapshot: Mapping[str, Any],
+    findings: Sequence[SecrecyFinding],
+    decisions: Mapping[str, Decision],
 ) -> None:
     """Refuse to publish with undecided findings or a visible personnummer (rule GDPR).
 
@@ -361,20 +390,24 @@ def check_publishable(
     Raises:
         DomainError: ``disclosure.undecided``, ``disclosure.number_left``.
     """
-    left = undecided(found, held)
-    if left:
-        told = ", ".join(f"{domain.KIND_WORDS[one.kind]} i {one.where}" for one in left[:5])
-        more = f" och {len(left) - 5} till" if len(left) > 5 else ""  # noqa: PLR2004
-        raise DomainError("disclosure.undecided", left=f"avgör först {told}{more}.")
-    places = numbers_left(data, held.values())
+    pending = list_undecided(findings, decisions)
+    if pending:
+        summary = ", ".join(
+            f"{domain.KIND_WORDS[finding.kind]} i {finding.where}" for finding in pending[:5]
+        )
+        more = f" och {len(pending) - 5} till" if len(pending) > 5 else ""  # noqa: PLR2004
+        raise DomainError("disclosure.undecided", left=f"avgör först {summary}{more}.")
+    places = list_remaining_personal_numbers(snapshot, decisions.values())
     if places:
         raise DomainError("disclosure.number_left", places=", ".join(places))
 
 
-def reasons_for_masks(data: Mapping[str, Any]) -> list[str]:
+def list_mask_explanations(snapshot: Mapping[str, Any]) -> list[str]:
     """Return why things are masked, each explanation once, in the order they come."""
-    seen = dict.fromkeys(why for _, text in domain.texts(data) for why in domain.MASK.findall(text))
-    return list(dict.fromkeys(domain.explanation(why) for why in seen))
+    labels = dict.fromkeys(
+        label for _, text in domain.iter_texts(snapshot) for label in domain.MASK.findall(text)
+    )
+    return list(dict.fromkeys(domain.explain_mask(label) for label in labels))
 
 
 def hides_more(earlier: Mapping[str, Any], later: Mapping[str, Any]) -> bool:
@@ -382,11 +415,11 @@ def hides_more(earlier: Mapping[str, Any], later: Mapping[str, Any]) -> bool:
 
     Then the earlier one cannot stay at its address.
     """
-    before = dict(domain.texts(earlier))
+    before = dict(domain.iter_texts(earlier))
     return any(
         domain.MASK.search(text) and before.get(path, "") != text
-        for path, text in domain.texts(later)
-        if path in before or domain.part_of(path) != "rattelser"
+        for path, text in domain.iter_texts(later)
+        if path in before or domain.get_path_part(path) != "rattelser"
     )
 
 

@@ -74,7 +74,7 @@ def propose(session: Session, *, actor: Actor, row: Budget, version: int, meetin
         papers=tuple(papers),
     )
     agenda_services.take_case_off_agenda(session, actor, case_id)  # with its earlier annexes
-    matters.place(board_matter, actor=actor, meeting_id=meeting_id, proposal=matter)
+    matters.place_on_agenda(board_matter, actor=actor, meeting_id=meeting_id, proposal=matter)
     did = f"lade version {row.number} på dagordningen för {meeting.held_on}"
     log(session, actor, year, "proposed", did)
 

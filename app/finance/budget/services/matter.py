@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.association.organisation import queries as organisation
 from app.association.register.domain import AgendaMatter, DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling, MatterStage, Terms, Verdict
-from app.decisions.matters.services import Effect, Matter, cite, list_deciding
+from app.decisions.matters.services import Effect, Matter, format_citation, list_deciding
 from app.finance.budget import queries
 from app.finance.budget.domain.plan import BudgetState
 from app.finance.budget.models import Budget, BudgetYear
@@ -147,7 +147,9 @@ class BudgetMatter(Matter):
             adopting.adopt(self.session, actor, self.row, signed)
             return
         self._reopen()
-        sentence = f"registrerade att {cite(signed)} inte fastställer version {self.row.number}"
+        sentence = (
+            f"registrerade att {format_citation(signed)} inte fastställer version {self.row.number}"
+        )
         log(self.session, actor, self.year, "not_adopted", sentence)
 
     def on_returned(

@@ -82,7 +82,7 @@ def put_on_agenda(
         application.delegated_body_id = None
     elif delegated:
         application.delegated_body_id = meeting.body_id
-    matters.place(
+    matters.place_on_agenda(
         db.or_404(matters.find_matter(session, matter.case_id)),
         actor=actor,
         meeting_id=meeting.meeting_id,

@@ -6,7 +6,7 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
-from app.decisions.extracts.domain import Known
+from app.decisions.extracts.domain import Contact
 from app.decisions.extracts.queries import LetterRow
 from app.funding.applications.domain import WriterPart
 from app.funding.applications.models import Application, Collaborator
@@ -40,11 +40,11 @@ def list_decision_letters(session: Session, case_ids: Sequence[int]) -> list[Let
     )
 
 
-def list_applicant_contacts(session: Session) -> list[Known]:
+def list_applicant_contacts(session: Session) -> list[Contact]:
     """List each collaborator's address under the application's name, the newest first."""
     return db.fetch_all(
         session,
-        Known,
+        Contact,
         select(Application.name, Application.organisation, Person.email)
         .join(Collaborator, Collaborator.application_id == Application.id)
         .join(Person, Person.id == Collaborator.person_id)

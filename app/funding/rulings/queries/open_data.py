@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import DecisionCited
 from app.association.register.models import Case
-from app.decisions.public_minutes.queries import masked_paragraphs
+from app.decisions.public_minutes.queries import map_masked_paragraphs
 from app.funding.applications import domain
 from app.funding.applications.models import Application, Submission
 from app.funding.figures.domain.secrecy import UNNAMED
@@ -98,7 +98,7 @@ def _left_to_read(session: Session) -> dict[Application, str]:
 
 
 def _load_masked(session: Session) -> dict[Application, str]:
-    texts = masked_paragraphs(session)
+    texts = map_masked_paragraphs(session)
     if not texts:
         return {}
     records = {key.record_id for key in texts}

@@ -142,7 +142,7 @@ def place(session: Session, *, actor: Actor, document_id: int, meeting_id: int) 
         _renew_annex(session, actor, found)
     else:
         board_matter = db.or_404(matters.find_matter(session, matter.case_id))
-        matters.place(board_matter, actor=actor, meeting_id=meeting_id, proposal=matter)
+        matters.place_on_agenda(board_matter, actor=actor, meeting_id=meeting_id, proposal=matter)
     stand_on(found, meeting.held_on)
     sentence = f"satte upp ärendet på dagordningen den {format_day(meeting.held_on)}"
     note(session, actor, found, "placed", sentence)

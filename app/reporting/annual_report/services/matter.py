@@ -6,7 +6,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register.domain import DecisionRecorded
 from app.association.register.domain.rulings import MatterRuling, MatterStage, Terms, Verdict
-from app.decisions.matters.services import Effect, Matter, cite
+from app.decisions.matters.services import Effect, Matter, format_citation
 from app.kernel.core.actor import Actor
 from app.reporting.annual_report import queries
 from app.reporting.annual_report.domain import DocumentState
@@ -104,7 +104,7 @@ class DocumentMatter(Matter):
         if ruling.verdict is Verdict.REFER_BACK:
             adopting.send_back(self.session, actor, self.document, signed)
             return
-        sentence = f"tog emot {cite(signed)}, som bordlägger ärendet"
+        sentence = f"tog emot {format_citation(signed)}, som bordlägger ärendet"
         note(self.session, actor, self.document, "put_off", sentence)
 
     def list_printed_rulings(self) -> list[MatterRuling]:

@@ -91,9 +91,9 @@ _AS_MADE = "Beslutet i original (Word)"
 
 def outside(session: Session, year: int) -> Iterator[Bundle]:
     """Yield a bundle for each of the year's decisions made outside meetings."""
-    for one in delegated.decisions(session, year=year):
+    for one in delegated.list_decisions(session, year=year):
         yield _bundle(_delegated(one), one.body.name, one.case, one.label)
-    for asked in per_capsulam.decisions(session, drafts=False):
+    for asked in per_capsulam.list_questions(session, drafts=False):
         file, day = asked.file_version, asked.decided_on
         if asked.year == year and file and day:
             paper = _per_capsulam(asked, file, day)
@@ -351,7 +351,7 @@ def _corrections(session: Session, meeting_id: int) -> Iterator[Paper]:
 
 
 def _proofs(session: Session, version: MinutesVersion) -> Iterator[Paper]:
-    for posting in notice_board.postings_of_version(session, version.id):
+    for posting in notice_board.list_version_postings(session, version.id):
         for file in (posting.proof, posting.closing_proof):
             if file is not None:
                 yield _proof(posting, file)

@@ -13,7 +13,7 @@ from app.association.register.domain import DecisionCited
 from app.decisions.notice_board import queries as notice_board
 from app.decisions.notice_board.domain import AppealPeriod, DecisionLine
 from app.decisions.public_minutes import queries as public_minutes
-from app.decisions.public_minutes.domain import anchor, masking
+from app.decisions.public_minutes.domain import build_anchor, masking
 from app.decisions.public_minutes.queries import NewestRow, PublishedDecision
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
@@ -41,7 +41,7 @@ def start() -> ViewResponse:
     if current_actor() is not None:
         return redirect(_OVERVIEW, 303)  # type: ignore[return-value]
     session, today = db.session(), clock.today()
-    minutes = public_minutes.newest(session, today, most=_MEETINGS)
+    minutes = public_minutes.list_published_minutes(session, today, limit=_MEETINGS)
     since = min((one.meeting_on for one in minutes), default=date(today.year, 1, 1))
     found = lines(session, today, minutes, queries.awards(session, since=since))
     return render_template(
@@ -71,7 +71,7 @@ def of_year(year: int) -> ViewResponse:
 
 def _years(session: Session, today: date) -> list[int]:
     """Return the years with published minutes, and this one, where grants may be announced."""
-    return sorted({today.year, *public_minutes.years(session, today)}, reverse=True)
+    return sorted({today.year, *public_minutes.list_years(session, today)}, reverse=True)
 
 
 def _year(
@@ -79,7 +79,7 @@ def _year(
 ) -> ViewResponse:
     """Render the first of the years that has decisions: in January, December's are appealable."""
     for year in among:
-        minutes = public_minutes.newest(session, today, year=year)
+        minutes = public_minutes.list_published_minutes(session, today, year=year)
         awards = queries.awards(session, since=date(year, 1, 1), until=date(year, 12, 31))
         if minutes or awards:
             break
@@ -98,9 +98,9 @@ def _beside(session: Session, today: date) -> dict[str, Any]:
     return {
         "notices": [
             (one.title, url_for("notices.show", posting_id=one.id), one.appeal_until)
-            for one in notice_board.notices(session, today)
+            for one in notice_board.list_public_notices(session, today)
         ],
-        "meetings": notice_board.coming_meetings(session, today),
+        "meetings": notice_board.list_coming_meetings(session, today),
         "members": members,
         "places": [
             one.name
@@ -120,7 +120,11 @@ def show(day: date, place: str) -> ViewResponse:
     session, today = db.session(), clock.today()
     rows = queries.awards(session, since=day, until=day)
     minutes = next(
-        (one for one in public_minutes.newest(session, today, day=day) if one.meeting_on == day),
+        (
+            one
+            for one in public_minutes.list_published_minutes(session, today, day=day)
+            if one.meeting_on == day
+        ),
         None,
     )
     if minutes is not None:
@@ -129,7 +133,7 @@ def show(day: date, place: str) -> ViewResponse:
         if (row.meeting_on, domain.place_of(row.label)) == (day, place):
             return _page(row, row.label, row.immediate, [row.award])
     # Unpublished: the minutes' own page says since when.
-    if public_minutes.published_on_day(session, day):
+    if public_minutes.list_versions_on_day(session, day):
         return redirect(url_for("published.newest", year=day.year, day=day), 303)  # type: ignore[return-value]
     raise NotFound
 
@@ -142,7 +146,7 @@ def _published(
             break
     else:
         raise NotFound
-    corrected = public_minutes.corrected_since(
+    corrected = public_minutes.list_corrected_since(
         session, minutes.minutes_version_id, minutes.published_at
     )
     return _page(
@@ -166,7 +170,7 @@ def _page(
     session, today, day = db.session(), clock.today(), met.meeting_on
     ends = ends_of(session, [met.meeting_id])
     period = period_of(ends, met.meeting_id, number)
-    whole = url_for("published.newest", year=day.year, day=day, _anchor=anchor(label))
+    whole = url_for("published.newest", year=day.year, day=day, _anchor=build_anchor(label))
     return render_template(
         "site/public/decision.html",
         title=domain.title_of(paragraph["rubrik"] if paragraph else label, awards),
@@ -175,7 +179,7 @@ def _page(
         label=label,
         awards=awards,
         paragraph=paragraph,
-        reasons=masking.reasons_for_masks({"paragrafer": [paragraph]}) if paragraph else (),
+        reasons=masking.list_mask_explanations({"paragrafer": [paragraph]}) if paragraph else (),
         corrected=corrected,
         minutes=whole if paragraph else "",
         appeal=appeal_of(ends, met.meeting_id, number, today),
@@ -211,7 +215,7 @@ def decided_at(session: Session, posting_id: int) -> tuple[DecisionLine, ...]:
         return ()
     minutes = [
         one
-        for one in public_minutes.newest(session, today, day=row.meeting_on)
+        for one in public_minutes.list_published_minutes(session, today, day=row.meeting_on)
         if one.meeting_id == row.meeting_id
     ]
     found = _lines_of(session, row.meeting_id, row.meeting_on, minutes)
@@ -255,7 +259,7 @@ Ends = Mapping[tuple[int, int | None], AppealPeriod]
 
 def ends_of(session: Session, meetings: Collection[int]) -> Ends:
     """Map (meeting id, number of an immediately attested § or None) to its appeal period."""
-    rows = notice_board.public_appeal_periods(session, meetings)
+    rows = notice_board.list_public_appeal_periods(session, meetings)
     return {(row.meeting_id, row.number): row.period for row in rows}
 
 

@@ -59,7 +59,7 @@ def readable(actor: Actor | None, bodies: tuple[int, ...], today: date) -> dict[
     published = (
         select(PublishedParagraph.id)
         .join(PublishedVersion, PublishedVersion.id == PublishedParagraph.published_version_id)
-        .where(public_minutes.shown(today))
+        .where(public_minutes.is_currently_published(today))
     )
     found: dict[Kind, Ids | None] = {
         Kind.CALL: select(Call.id).where(call_queries.shown_to_all(today)),

@@ -12,7 +12,7 @@ from app.association.organisation import queries as organisation
 from app.association.organisation.domain import format_genitive
 from app.association.organisation.models import Body
 from app.association.register.models import Case, Record
-from app.decisions.delegated.domain import label as delegated_label
+from app.decisions.delegated.domain import format_label as delegated_label
 from app.decisions.delegated.models import DelegatedDecision
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.decisions.public_minutes.models import PublishedParagraph, PublishedVersion

@@ -12,7 +12,7 @@ from app.association.register.models import Record
 from app.decisions.assignments import queries, services
 from app.decisions.assignments.domain import CommissionState
 from app.decisions.assignments.models import Commission
-from app.decisions.assignments.routes import commission_tasks
+from app.decisions.assignments.routes import list_commission_tasks
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
@@ -46,7 +46,9 @@ class Given:
     def give(self, **values):
         given = {"what": "att ta fram en plan.", "to_words": "kansliet", "due_on": DUE} | values
         values = {"paragraph_id": self.paragraph.id, **given}
-        made = services.give(self.session, actor=self.actor, meeting=self.meeting, **values)
+        made = services.give_commission(
+            self.session, actor=self.actor, meeting=self.meeting, **values
+        )
         self.session.flush()
         return made
 
@@ -55,11 +57,11 @@ class Given:
 
     def row(self, made):
         self.session.flush()
-        return queries.commission(self.session, made.id)
+        return queries.get_commission(self.session, made.id)
 
     def report(self, made, **values):
         values = {"text": "Planen är klar.", "reported_on": kernel_clock.today()} | values
-        services.report(self.session, actor=self.actor, commission_id=made.id, **values)
+        services.report_commission(self.session, actor=self.actor, commission_id=made.id, **values)
         self.session.flush()
 
 
@@ -144,7 +146,7 @@ def test_a_commission_of_an_earlier_release_stops_the_lock_if_its_clause_was_rew
     own = [problem.code for problem in problems if problem.position == paragraph.position]
     assert own == ["freeze.assignment_not_said"]
 
-    services.take_back(given.session, actor=given.actor, commission_id=commission.id)
+    services.remove_commission(given.session, actor=given.actor, commission_id=commission.id)
     commission = given.give(due_on=date(2017, 5, 1))
     given.attest()
 
@@ -155,13 +157,13 @@ def test_a_commission_of_an_earlier_release_stops_the_lock_if_its_clause_was_rew
 def test_it_is_taken_back_with_its_clause_while_the_minutes_are_written(given):
     before = given.paragraph.clauses
     made = given.give()
-    services.take_back(given.session, actor=given.actor, commission_id=made.id)
+    services.remove_commission(given.session, actor=given.actor, commission_id=made.id)
     assert given.paragraph.clauses == before
-    assert queries.commissions(given.session) == []
+    assert queries.list_commissions(given.session) == []
     stays = given.give()
     given.attest()
     with pytest.raises(DomainError) as refused:
-        services.take_back(given.session, actor=given.actor, commission_id=stays.id)
+        services.remove_commission(given.session, actor=given.actor, commission_id=stays.id)
     assert refused.value.code == "commission.stands"
 
 
@@ -223,7 +225,7 @@ def test_before_attestation_nothing_is_reported_and_nothing_comes_up(given, late
     with pytest.raises(DomainError) as refused:
         given.report(made)
     assert refused.value.code == "commission.waits"
-    services.bring_up_due(given.session)
+    services.queue_due_commissions(given.session)
     assert queue(given.session) == []
 
 
@@ -244,11 +246,11 @@ def test_what_is_due_before_long_comes_up_once_by_itself(given, later):
     made, endless = given.give(), given.give(what="ringa", due_on=None)
     given.attest()
     later("2017-01-09T12:00")
-    services.bring_up_due(given.session)
+    services.queue_due_commissions(given.session)
     assert queue(given.session) == []
     later("2017-01-10T12:00")
     for _ in range(2):
-        services.bring_up_due(given.session)
+        services.queue_due_commissions(given.session)
         given.session.flush()
     [matter] = queue(given.session)
     assert (matter.source, matter.not_before) == (f"commission:{made.id}", DUE)
@@ -261,12 +263,12 @@ def test_the_report_takes_the_place_of_what_said_that_it_was_due(given, later):
     made = given.give()
     given.attest()
     later()
-    services.bring_up_due(given.session)
+    services.queue_due_commissions(given.session)
     given.report(made)
     due, told = queue(given.session)
     assert due.dropped_because == "Uppdraget är redovisat."
     assert (told.source, told.dropped_at) == (f"commission:{made.id}:report", None)
-    services.bring_up_due(given.session)
+    services.queue_due_commissions(given.session)
     assert len(queue(given.session)) == 2
 
 
@@ -277,7 +279,7 @@ def test_what_came_up_when_due_is_reported_once_that_meeting_is_attested(
     made = given.give()
     given.attest()
     later()
-    services.bring_up_due(given.session)
+    services.queue_due_commissions(given.session)
     meeting = cycle.summoned(given.session, world, date(2017, 1, 31))
     [due] = queue(given.session)
     waiting.take_up_matter(given.session, actor=given.actor, meeting=meeting, waiting_id=due.id)
@@ -310,7 +312,7 @@ def test_a_report_comes_up_again_after_it_was_due_at_a_meeting(given, later, wor
     made = given.give()
     given.attest()
     later()
-    services.bring_up_due(given.session)
+    services.queue_due_commissions(given.session)
     [due] = queue(given.session)
     meeting = agenda_services.create_meeting(
         given.session,
@@ -353,7 +355,7 @@ def commission_tasks_in(given, actor, day):
     from flask import current_app
 
     with current_app.test_request_context():
-        return commission_tasks(given.session, actor, day)
+        return list_commission_tasks(given.session, actor, day)
 
 
 @pytest.mark.parametrize(
@@ -382,7 +384,7 @@ def test_the_database_itself_holds_what_a_commission_is(given, values):
 
 
 def test_what_is_not_there_is_not_found(given):
-    for asked in (queries.commission, queries.entity):
+    for asked in (queries.get_commission, queries.lock_commission):
         with pytest.raises(NotFound):
             asked(given.session, 4711)
 
@@ -418,7 +420,7 @@ def test_a_tabled_report_counts_when_it_comes_up_again_unless_one_was_given_mean
     made = given.give()
     given.attest()
     later()
-    services.bring_up_due(given.session)
+    services.queue_due_commissions(given.session)
     come_up(given, later, DUE, Outcome.TABLED)
     if meanwhile:
         given.report(made)

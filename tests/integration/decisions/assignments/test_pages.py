@@ -44,7 +44,7 @@ def attest(session, world, meeting):
 
 def only(session):
     session.expire_all()
-    [row] = queries.commissions(session)
+    [row] = queries.list_commissions(session)
     return row
 
 
@@ -63,7 +63,7 @@ def test_a_withdrawn_paragraph_is_not_locked_while_it_gives_a_commission(
     assert own == ["freeze.withdrawn_decides"]
     browser.post(f"/uppdrag/{only(db_session).id}/ta-bort")
     attest(db_session, world, meeting)
-    assert queries.commissions(db_session) == []
+    assert queries.list_commissions(db_session) == []
 
 
 def test_a_commission_is_given_at_a_paragraph_and_shown_there(db_session, world, meeting, as_user):
@@ -85,7 +85,7 @@ def test_a_commission_is_given_at_a_paragraph_and_shown_there(db_session, world,
     page = browser.post(f"/uppdrag/{row.id}/ta-bort", data=page.form(f"/uppdrag/{row.id}/ta-bort"))
     assert page.status_code == 303
     db_session.expire_all()
-    assert queries.commissions(db_session) == []
+    assert queries.list_commissions(db_session) == []
 
 
 def test_what_is_wrong_is_said_beside_the_field(db_session, world, meeting, as_user):

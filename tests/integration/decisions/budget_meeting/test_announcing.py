@@ -87,7 +87,7 @@ def test_the_days_are_recorded_and_a_new_place_or_a_cancellation_is_passed_on(
     def days():
         desk.session.flush()
         desk.session.expire_all()
-        rows = queries.announcements_by_board(desk.session, meeting.id)
+        rows = queries.map_announcements_by_board(desk.session, meeting.id)
         return [rows[board_id].posted_on for board_id in sorted(rows)]
 
     assert days() == [date(2017, 2, 14), date(2017, 2, 15), None]  # the last is in the future
@@ -135,7 +135,7 @@ def test_a_summons_sent_outside_klubba_opens_the_proposal_and_mails_nobody(
     record_outside_summons(desk.session, outside=outside, after_version=0, **own)
 
     assert new_client().get(PROPOSAL).status_code == 200
-    assert len(queries.announcements_by_board(desk.session, meeting.id)) == len(boards)
+    assert len(queries.map_announcements_by_board(desk.session, meeting.id)) == len(boards)
     summoning.cancel_meeting(desk.session, reason="Snöstorm", **own)
     assert new_client().get(PROPOSAL).status_code == 404
     assert not outbox()

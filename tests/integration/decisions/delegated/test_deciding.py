@@ -59,7 +59,7 @@ def test_a_decision_is_registered_in_its_case_with_its_document(db_session, deci
     assert [file.filename for file in record.files] == ["Delegationsbeslut 1-2017.docx"]
     assert made.case.heading == "Hyra av lokal"
     assert made.file_version.data["beslutsfattare"].startswith("Maj Lindell")
-    assert [one.id for one in queries.of_case(db_session, made.case_id)] == [made.id]
+    assert [one.id for one in queries.list_for_case(db_session, made.case_id)] == [made.id]
 
 
 def test_a_decision_in_a_case_that_there_is_opens_no_new_one(decide):
@@ -72,7 +72,9 @@ def test_rule_f17_k16_a_decision_waits_for_the_next_agenda_by_itself(db_session,
     decide()
 
     assert waiting(db_session, world) == ["Delegationsbeslut 1/2017, Hyra av lokal"]
-    assert [one.label for one in queries.unreported(db_session)] == ["Delegationsbeslut 1/2017"]
+    assert [one.label for one in queries.list_unreported(db_session)] == [
+        "Delegationsbeslut 1/2017"
+    ]
 
 
 def test_an_urgent_decision_is_the_boards_own_peoples(world, decide):
@@ -146,11 +148,11 @@ def test_rule_f17_k16_a_decision_is_unreported_until_its_paragraph_is_attested(
         db_session, actor=director, meeting=meeting, waiting_id=wished.id
     )
     board.opened(db_session, world, meeting)
-    assert len(queries.unreported(db_session)) == 3
+    assert len(queries.list_unreported(db_session)) == 3
 
     board.attested(db_session, world, meeting)
 
-    assert [made.label for made in queries.unreported(db_session)] == [left.label]
+    assert [made.label for made in queries.list_unreported(db_session)] == [left.label]
     assert (first.notified_in or "").startswith("§ ")
     assert first.notified_in == second.notified_in
     assert first.notified_on == meeting.held_on
@@ -176,7 +178,7 @@ def test_what_the_meeting_did_not_treat_waits_again(db_session, world, director,
 
     board.attested(db_session, world, meeting)
 
-    assert [one.label for one in queries.unreported(db_session)] == [made.label]
+    assert [one.label for one in queries.list_unreported(db_session)] == [made.label]
     assert waiting(db_session, world) == [f"{made.label}, {made.heading}"]
 
 
@@ -222,5 +224,5 @@ def test_every_decision_of_a_paragraph_waits_again_when_a_part_is_referred_back(
 
     board.attested(db_session, world, meeting)
 
-    assert [one.label for one in queries.unreported(db_session)] == [made.label, other.label]
+    assert [one.label for one in queries.list_unreported(db_session)] == [made.label, other.label]
     assert len(waiting(db_session, world)) == 2

@@ -54,7 +54,7 @@ def test_what_is_wrong_stands_by_its_field_and_nothing_is_lost(office, db_sessio
     assert page.status_code == 422
     assert "punkt i delegationsordningen" in page.words
     assert page.value("heading") == "Hyra av lokal"
-    assert queries.unreported(db_session) == []
+    assert queries.list_unreported(db_session) == []
 
 
 def test_rows_are_added_without_script(office, form):

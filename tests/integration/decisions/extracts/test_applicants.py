@@ -7,7 +7,7 @@ from datetime import time
 import pytest
 
 from app.decisions.extracts import queries, services
-from app.decisions.extracts.domain import Way
+from app.decisions.extracts.domain import DeliveryMethod
 from app.decisions.extracts.services import Choice
 from app.funding.applications.domain import DecisionKind
 from app.funding.rulings.services import letters
@@ -60,11 +60,11 @@ def test_an_applicant_with_a_decision_letter_is_shown_so_and_is_not_waited_for(
     page = f"/sammantraden/{meeting.held_on}/expediering"
     office = as_user(world.director)
 
-    assert [one.name for one in queries.waiting(db_session)] == ["LSG"]
+    assert [one.name for one in queries.list_waiting_recipients(db_session)] == ["LSG"]
     before = office.get(page).words
     assert before.count("Får ett beslutsmeddelande, inte skickat ännu") == 2
     assert "En mottagare av 3 väntar" in before
-    number = queries.recipients(db_session, meeting.id)[0].paragraph.number
+    number = queries.list_recipients(db_session, meeting.id)[0].paragraph.number
     assert "Sökanden" not in office.get(f"{page}/skicka?p={number}").words
 
     letters.send_letter(db_session, actor=cycle.office(world), application_id=application.id)
@@ -78,17 +78,17 @@ def test_rule_a5_others_who_get_a_rejection_are_told_how_to_appeal(
     db_session, world, rejected, outbox
 ):
     meeting, _ = rejected
-    row = next(one for one in queries.recipients(db_session, meeting.id) if one.name == "LSG")
+    row = next(one for one in queries.list_recipients(db_session, meeting.id) if one.name == "LSG")
 
-    services.send(
+    services.send_extracts(
         db_session,
         actor=cycle.office(world),
         meeting_id=meeting.id,
         numbers=(row.paragraph.number,),
-        choices=[Choice((row.id,), Way.MAIL, "lsg@alvby.example")],
+        choices=[Choice((row.id,), DeliveryMethod.MAIL, "lsg@alvby.example")],
     )
 
     (mail,) = outbox()
     assert "Så överklagar du\nBeslutet kan prövas genom laglighetsprövning" in mail.body
     assert "avslå" in mail.body
-    assert queries.waiting(db_session) == []
+    assert queries.list_waiting_recipients(db_session) == []

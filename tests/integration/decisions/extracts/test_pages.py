@@ -109,7 +109,7 @@ def test_a_mail_that_failed_says_what_the_server_answered_and_can_go_elsewhere(
 
     page = office.get(PAGE)
     assert "Kom inte fram. 550 okänd mottagare" in page.words
-    row = next(one for one in queries.recipients(db_session, decided.id) if one.position == 0)
+    row = next(one for one in queries.list_recipients(db_session, decided.id) if one.position == 0)
     opened = office.post(f"{PAGE}/mottagare/{row.id}/oppna")
 
     assert opened.location.endswith(SEND)
@@ -183,7 +183,7 @@ def test_the_office_has_it_to_do_until_everybody_has_got_it_or_does_not_need_it(
 def test_the_case_shows_what_was_sent_about_it(db_session, decided, world, as_user):
     office = as_user(world.director)
     office.post(SEND, data=fill(office.get(SEND), way_1="letter"))
-    case_id = queries.numbered(db_session, decided.id)[5].case_id
+    case_id = queries.map_paragraphs_by_number(db_session, decided.id)[5].case_id
 
     words = office.get(f"/diarium/{case_id}").words
 

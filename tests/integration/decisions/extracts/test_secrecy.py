@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import select, update
 
 from app.decisions.extracts import queries, services
-from app.decisions.extracts.domain import Way
+from app.decisions.extracts.domain import DeliveryMethod
 from app.documents.screening.models import FindingApproval
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import AgendaItem
@@ -32,15 +32,15 @@ def test_rule_o3_an_extract_that_may_be_secret_is_mailed_only_when_somebody_says
     with pytest.raises(DomainError, match=r"dispatch\.secret"):
         send(db_session, world, decided, TO_ASA)
 
-    letter = services.send(
+    letter = services.send_extracts(
         db_session,
         actor=cycle.office(world),
         meeting_id=decided.id,
         numbers=(5,),
-        choices=choices(db_session, decided, (5, "Akten", Way.LETTER, "")),
+        choices=choices(db_session, decided, (5, "Akten", DeliveryMethod.LETTER, "")),
     )
     assert (letter.mails, letter.letters) == (0, 1)
-    mailed = services.send(
+    mailed = services.send_extracts(
         db_session,
         actor=cycle.office(world),
         meeting_id=decided.id,
@@ -55,12 +55,12 @@ def test_rule_o3_an_extract_that_may_be_secret_is_mailed_only_when_somebody_says
 def test_rule_o3_a_paragraph_that_has_nobody_left_to_go_to_is_looked_through_too(
     db_session, world, decided
 ):
-    other = queries.numbered(db_session, decided.id)[1]
+    other = queries.map_paragraphs_by_number(db_session, decided.id)[1]
     secret = update(AgendaItem).where(AgendaItem.id == other.agenda_item_id)
     db_session.execute(secret.values(secrecy="26 kap. 1 § OSL"))
 
     with pytest.raises(DomainError, match=r"dispatch\.secret"):
-        services.send(
+        services.send_extracts(
             db_session,
             actor=cycle.office(world),
             meeting_id=decided.id,
@@ -78,7 +78,7 @@ def test_rule_gdpr_what_was_said_at_a_paragraph_is_looked_through_too(db_session
     said = StatementFacts(0, next(iter(StatementKind)), "Det gäller 850101-1236.")
     save_statement(db_session, actor=None, meeting=meeting, paragraph_id=fifth.id, statement=said)
 
-    assert [one.place for one in queries.finds(db_session, [fifth, sixth])] == [
+    assert [one.place for one in queries.list_sensitive_findings(db_session, [fifth, sixth])] == [
         f"paragraph:{fifth.id}"
     ]
 
@@ -86,10 +86,10 @@ def test_rule_gdpr_what_was_said_at_a_paragraph_is_looked_through_too(db_session
 def test_rule_gdpr_a_rattelse_is_looked_through_too(db_session, world):
     meeting, _ = cycle.attested(db_session, world)
     paragraph = db_session.get_one(Paragraph, immediately.the_paragraph(db_session, meeting).id)
-    assert queries.finds(db_session, [paragraph]) == []
+    assert queries.list_sensitive_findings(db_session, [paragraph]) == []
 
     correct(db_session, world, meeting, CorrectionRequest.of(WANTED.was, "850101-1236", "Fel."))
 
-    assert [one.where for one in queries.finds(db_session, [paragraph])] == [
+    assert [one.where for one in queries.list_sensitive_findings(db_session, [paragraph])] == [
         f"§ {paragraph.number}"
     ]

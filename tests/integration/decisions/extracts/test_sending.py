@@ -12,7 +12,7 @@ from sqlalchemy.exc import DBAPIError
 from app.association.register.domain import RecordDirection
 from app.association.register.models import Record
 from app.decisions.extracts import queries, services
-from app.decisions.extracts.domain import State, Way, state_of
+from app.decisions.extracts.domain import DeliveryMethod, DeliveryState, derive_state
 from app.decisions.extracts.models import Dispatch, DispatchRecipient
 from app.decisions.extracts.services import Choice
 from app.documents.files import services as files
@@ -37,7 +37,8 @@ ASA = "asa.oberg@norrsele.example"
 def lines(session, meeting):
     session.flush()
     return {
-        (one.paragraph.number, one.name): one for one in queries.recipients(session, meeting.id)
+        (one.paragraph.number, one.name): one
+        for one in queries.list_recipients(session, meeting.id)
     }
 
 
@@ -48,7 +49,7 @@ def choices(session, meeting, *chosen):
 
 
 def send(session, world, meeting, *chosen, numbers=(5,)):
-    done = services.send(
+    done = services.send_extracts(
         session,
         actor=cycle.office(world),
         meeting_id=meeting.id,
@@ -59,18 +60,19 @@ def send(session, world, meeting, *chosen, numbers=(5,)):
     return done
 
 
-TO_ASA = (5, "Åsa Öberg, Norrsele kommun", Way.MAIL, ASA)
-TO_VILMA = (5, "Vilma vuxenutbildning", Way.LETTER, "Vilma, Storgatan 2, Älvby")
-TO_FILE = (5, "Akten", Way.NOT_NEEDED, "Utdraget finns i ärendets akt.")
+TO_ASA = (5, "Åsa Öberg, Norrsele kommun", DeliveryMethod.MAIL, ASA)
+TO_VILMA = (5, "Vilma vuxenutbildning", DeliveryMethod.LETTER, "Vilma, Storgatan 2, Älvby")
+TO_FILE = (5, "Akten", DeliveryMethod.NOT_NEEDED, "Utdraget finns i ärendets akt.")
 
 
 def states(session, meeting):
     session.expire_all()
     return {
-        one.name: state_of(
-            queries.sent_of(one.dispatch) if one.dispatch else None, not_needed=one.not_needed
+        one.name: derive_state(
+            queries.build_delivery_facts(one.dispatch) if one.dispatch else None,
+            not_needed=one.not_needed,
         )
-        for one in queries.recipients(session, meeting.id)
+        for one in queries.list_recipients(session, meeting.id)
         if one.paragraph.number == 5
     }
 
@@ -100,9 +102,9 @@ def test_one_extract_is_made_for_all_and_the_same_for_those_who_get_it_later(
     assert mail.recipient == ASA
     assert mail.attachments[0]["sha256"] == extract.file_version.sha256
     assert states(db_session, decided) == {
-        "Åsa Öberg, Norrsele kommun": State.QUEUED,
-        "Vilma vuxenutbildning": State.PRINTED,
-        "Akten": State.NOT_NEEDED,
+        "Åsa Öberg, Norrsele kommun": DeliveryState.QUEUED,
+        "Vilma vuxenutbildning": DeliveryState.PRINTED,
+        "Akten": DeliveryState.NOT_NEEDED,
     }
 
 
@@ -119,7 +121,7 @@ def test_rule_o1_a_mailed_extract_says_what_was_decided_and_is_registered_on_its
     assert "telefon 0999-123 45 eller kansli@alvbygden.example" in mail.body
     assert "Så överklagar du" in mail.body
 
-    paragraph = queries.numbered(db_session, decided.id)[5]
+    paragraph = queries.map_paragraphs_by_number(db_session, decided.id)[5]
     (record,) = db_session.scalars(OUTGOING)
     assert record.case_id == paragraph.case_id
     assert record.counterpart == "Åsa Öberg, Norrsele kommun"
@@ -134,7 +136,7 @@ def test_a_paragraph_without_a_case_is_registered_on_the_meetings(db_session, wo
         db_session,
         world,
         decided,
-        (6, "Vilma vuxenutbildning", Way.MAIL, "vilma@alvby.example"),
+        (6, "Vilma vuxenutbildning", DeliveryMethod.MAIL, "vilma@alvby.example"),
         numbers=(6,),
     )
 
@@ -147,14 +149,14 @@ def test_several_paragraphs_go_in_one_extract_and_one_mail_to_each_address(
 ):
     rows = lines(db_session, decided)
     both = (rows[5, "Vilma vuxenutbildning"].id, rows[6, "Vilma vuxenutbildning"].id)
-    services.send(
+    services.send_extracts(
         db_session,
         actor=None,
         meeting_id=decided.id,
         numbers=(5, 6),
         choices=[
-            Choice(both, Way.MAIL, "Vilma@Alvby.example"),
-            Choice((rows[5, "Akten"].id,), Way.MAIL, "vilma@alvby.example "),
+            Choice(both, DeliveryMethod.MAIL, "Vilma@Alvby.example"),
+            Choice((rows[5, "Akten"].id,), DeliveryMethod.MAIL, "vilma@alvby.example "),
         ],
     )
 
@@ -184,25 +186,29 @@ def test_who_is_opened_again_for_the_same_address_gets_no_second_mail(
 ):
     send(db_session, world, decided, TO_ASA)
     row = lines(db_session, decided)[5, "Åsa Öberg, Norrsele kommun"]
-    number = services.reopen(db_session, actor=None, meeting_id=decided.id, recipient_id=row.id)
-    assert (number, states(db_session, decided)[row.name]) == (5, State.OPEN)
+    number = services.reopen_recipient(
+        db_session, actor=None, meeting_id=decided.id, recipient_id=row.id
+    )
+    assert (number, states(db_session, decided)[row.name]) == (5, DeliveryState.OPEN)
 
     same = send(db_session, world, decided, TO_ASA)
     assert (same.mails, len(outbox())) == (0, 1)
-    services.reopen(db_session, actor=None, meeting_id=decided.id, recipient_id=row.id)
+    services.reopen_recipient(db_session, actor=None, meeting_id=decided.id, recipient_id=row.id)
     other = send(db_session, world, decided, (*TO_ASA[:3], "asa@hemma.example"))
 
     assert (other.mails, len(outbox())) == (1, 2)
     with pytest.raises(NotFound):
-        services.reopen(db_session, actor=None, meeting_id=decided.id + 1, recipient_id=row.id)
+        services.reopen_recipient(
+            db_session, actor=None, meeting_id=decided.id + 1, recipient_id=row.id
+        )
 
 
 @pytest.mark.parametrize(
     ("way", "address", "code"),
     [
-        (Way.MAIL, " ", "dispatch.no_address"),
-        (Way.MAIL, "kommunen", "dispatch.not_email"),
-        (Way.NOT_NEEDED, "", "dispatch.no_reason"),
+        (DeliveryMethod.MAIL, " ", "dispatch.no_address"),
+        (DeliveryMethod.MAIL, "kommunen", "dispatch.not_email"),
+        (DeliveryMethod.NOT_NEEDED, "", "dispatch.no_reason"),
     ],
 )
 def test_a_choice_that_says_too_little_is_refused(db_session, world, decided, way, address, code):
@@ -252,7 +258,7 @@ def test_a_letter_is_registered_as_outgoing_the_day_it_was_posted(
     record = db_session.scalars(OUTGOING).one()
     assert (record.dated, record.counterpart) == (today, "Vilma vuxenutbildning")
     assert record.content == "Protokollsutdrag § 5, expedierat som brev"
-    assert states(db_session, decided)["Vilma vuxenutbildning"] is State.POSTED
+    assert states(db_session, decided)["Vilma vuxenutbildning"] is DeliveryState.POSTED
     with pytest.raises(DomainError) as twice:
         post(today)
     assert twice.value.code == "dispatch.already_posted"
@@ -271,10 +277,14 @@ def test_a_mail_is_not_posted_and_a_letter_not_mailed_again(db_session, world, d
             posted_on=date(2016, 11, 21),
         )
     with pytest.raises(DomainError) as again:
-        services.send_again(db_session, actor=None, meeting_id=decided.id, dispatch_id=letter.id)
+        services.resend_extract(
+            db_session, actor=None, meeting_id=decided.id, dispatch_id=letter.id
+        )
     assert (posted.value.code, again.value.code) == ("dispatch.not_letter", "dispatch.is_letter")
     with pytest.raises(NotFound):
-        services.send_again(db_session, actor=None, meeting_id=decided.id + 1, dispatch_id=mail.id)
+        services.resend_extract(
+            db_session, actor=None, meeting_id=decided.id + 1, dispatch_id=mail.id
+        )
 
 
 def test_what_did_not_leave_is_tried_again_and_what_left_is_sent_once_more(
@@ -284,22 +294,22 @@ def test_what_did_not_leave_is_tried_again_and_what_left_is_sent_once_more(
     made = db_session.scalars(select(Dispatch)).one()
 
     def again():
-        services.send_again(db_session, actor=None, meeting_id=decided.id, dispatch_id=made.id)
+        services.resend_extract(db_session, actor=None, meeting_id=decided.id, dispatch_id=made.id)
         db_session.flush()
 
     (first,) = outbox()
     first.last_error, first.next_try_at = "450 vänta", clock.move(hours=2)
     db_session.flush()
-    assert states(db_session, decided)[TO_ASA[1]] is State.RETRYING
+    assert states(db_session, decided)[TO_ASA[1]] is DeliveryState.RETRYING
     clock.stop(cycle.AFTERNOON)
     again()
     assert (len(outbox()), first.next_try_at) == (1, cycle.AFTERNOON)
     first.failed_at = cycle.AFTERNOON
     db_session.flush()
-    assert states(db_session, decided)[TO_ASA[1]] is State.FAILED
+    assert states(db_session, decided)[TO_ASA[1]] is DeliveryState.FAILED
     again()
     assert len(outbox()) == 1
-    assert states(db_session, decided)[TO_ASA[1]] is State.QUEUED
+    assert states(db_session, decided)[TO_ASA[1]] is DeliveryState.QUEUED
     first.sent_at = cycle.AFTERNOON
     db_session.flush()
     again()
@@ -338,7 +348,7 @@ def test_the_mailed_attachment_is_the_extract_byte_by_byte(
     assert mail["To"] == ASA
     assert part.get_content() == content
     assert part.get_filename() == "protokollsutdrag-2016-11-18-p5.docx"
-    assert states(db_session, decided)[TO_ASA[1]] is State.SENT
+    assert states(db_session, decided)[TO_ASA[1]] is DeliveryState.SENT
 
 
 def refused(session, statement):
@@ -395,8 +405,8 @@ def test_the_database_itself_keeps_whom_a_paragraph_goes_to(db_session, world, d
 def test_who_needed_no_extract_can_be_opened_again(db_session, world, decided):
     send(db_session, world, decided, TO_FILE)
     row = lines(db_session, decided)[5, "Akten"]
-    assert states(db_session, decided)["Akten"] is not State.OPEN
+    assert states(db_session, decided)["Akten"] is not DeliveryState.OPEN
 
-    services.reopen(db_session, actor=None, meeting_id=decided.id, recipient_id=row.id)
+    services.reopen_recipient(db_session, actor=None, meeting_id=decided.id, recipient_id=row.id)
 
-    assert states(db_session, decided)["Akten"] is State.OPEN
+    assert states(db_session, decided)["Akten"] is DeliveryState.OPEN

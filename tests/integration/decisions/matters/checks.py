@@ -168,7 +168,7 @@ def _check_locked(office, paragraph):
         verdict := read_verdict(paragraph.case, row.ruling)
     ) != paragraph.verdict and paragraph.meeting.decides:
         yield "I4", f"{paragraph.verdict} won, {verdict} is locked"
-    given = assignments.given_at(office.session, paragraph.id)
+    given = assignments.list_for_paragraph(office.session, paragraph.id)
     registered = {each.id: (each.what, each.person_id, each.due_on) for each in given}
     printed = [text for text in row.texts if text.startswith("uppdra")]
     is_printed = len(printed) == len(registered) and all(

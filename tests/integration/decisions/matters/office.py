@@ -491,7 +491,7 @@ class Office:
     def assign(self, paragraph):
         what, person_id = f"utreda fråga {len(self.script)}", self.world.director.person_id
         due_on = paragraph.meeting.day + timedelta(days=30 + len(self.script))
-        row = assignments.give(
+        row = assignments.give_commission(
             self.session, what=what, person_id=person_id, due_on=due_on, **self._in(paragraph)
         )
         self.session.flush()
@@ -500,7 +500,7 @@ class Office:
     @action(2, open_paragraphs(lambda paragraph: paragraph.assignments))
     def take_back_assignment(self, paragraph):
         row_id = min(paragraph.assignments)
-        assignments.take_back(self.session, actor=self.actor, commission_id=row_id)
+        assignments.remove_commission(self.session, actor=self.actor, commission_id=row_id)
         del paragraph.assignments[row_id]
 
     @action(30, open_paragraphs(lambda p: len(p.motions) < 3), kind=MOTIONS, percent=PERCENTS[1:])
@@ -936,7 +936,7 @@ class Office:
 
     @action(8, meetings_in("attested", where=lambda meeting: meeting.is_public))
     def withdraw_minutes(self, meeting):
-        public_minutes.unpublish(
+        public_minutes.unpublish_meeting(
             self.session, actor=self.actor, meeting_id=meeting.id, reason="Fel"
         )
         meeting.is_public, meeting.withdrawals = False, meeting.withdrawals + 1

@@ -209,13 +209,13 @@ def test_a_changed_amount_keeps_the_assignment_and_the_other_clauses(db_session,
 
     assert (len(others), sitting.paragraph.clauses[1:]) == (2, others)
     assert sum_ruling(sitting.paragraph.ruling) == 400_000
-    (assignment,) = assignments.commissions(db_session)
+    (assignment,) = assignments.list_commissions(db_session)
     assert (assignment.stands, assignment.clause) == (True, others[-1])
 
 
 def test_the_clause_of_an_assignment_cannot_be_reworded_or_guessed(db_session, sitting):
     sitting.submit("uppdrag", to_words="kansliet", what="upphandla en utvärdering")
-    (assignment,) = assignments.commissions(db_session)
+    (assignment,) = assignments.list_commissions(db_session)
     assert assignment.clause not in sitting.read_form().values()
     reworded = "uppdra till ordföranden att inte upphandla en utvärdering"
 
@@ -226,7 +226,7 @@ def test_the_clause_of_an_assignment_cannot_be_reworded_or_guessed(db_session, s
     sitting.attest()
 
     assert sitting.paragraph.clauses[1:] == (reworded,)
-    assert assignments.commissions(db_session) == []
+    assert assignments.list_commissions(db_session) == []
 
 
 def test_two_who_lower_different_amounts_never_get_both_cuts(world, sitting, as_user):

@@ -120,7 +120,7 @@ def test_an_annual_report_is_referred_back_by_its_ruling_and_not_by_words(
 def hold_on_assignment(session, world):
     """Return an assignment that is due, and the meeting where it is to be reported."""
     actor, first = cycle.office(world), cycle.drafted(session, world)
-    assignment = assigning.give(
+    assignment = assigning.give_commission(
         session,
         actor=actor,
         meeting=first,
@@ -130,7 +130,7 @@ def hold_on_assignment(session, world):
         due_on=date(2017, 2, 20),
     )
     cycle.freeze_and_sign(session, world, first)
-    assigning.bring_up_due(session)
+    assigning.queue_due_commissions(session)
     meeting = create_meeting(session, world)
     waiting.take_up_matter(
         session, actor=actor, meeting=meeting, waiting_id=session.query(WaitingMatter).one().id
@@ -140,7 +140,7 @@ def hold_on_assignment(session, world):
 
 def test_more_time_for_an_assignment_is_not_its_report(db_session, world, as_user):
     assignment, meeting = hold_on_assignment(db_session, world)
-    case_id = assignments.commission(db_session, assignment.id).case_id
+    case_id = assignments.get_commission(db_session, assignment.id).case_id
     sitting = Sitting(db_session, world, as_user(world.director), meeting, case_id)
 
     sitting.save("lägga till en månad för uppdraget")

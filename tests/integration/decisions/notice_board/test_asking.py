@@ -10,7 +10,7 @@ from app.association.organisation.models import Setting
 from app.decisions.notice_board import queries, services
 from app.decisions.notice_board.models import BoardWatch
 from app.decisions.notice_board.routes import public
-from app.decisions.notice_board.routes.public import window
+from app.decisions.notice_board.routes.public import get_window
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core import clock_jumps
 from app.kernel.core.hooks import tasks
@@ -49,7 +49,7 @@ def seen(session, begins, ends):
 
 def the_notice(session, meeting):
     session.expire_all()
-    return queries.postings_of(session, meeting.id)[-1]
+    return queries.list_meeting_postings(session, meeting.id)[-1]
 
 
 def work(app, session):
@@ -169,12 +169,12 @@ def test_rule_k20_a_notice_that_was_not_shown_is_put_up_anew_by_the_answer(
 def test_rule_k20_the_tolerance_is_the_associations_own(db_session, world, posted, clock):
     clock.stop("2016-11-23T09:00")
     notice = the_notice(db_session, posted)
-    assert services.unanswered(db_session, [notice])
+    assert services.map_unanswered_gaps(db_session, [notice])
 
     now = kernel_clock.now()
     db_session.add(Setting(name="board_shown_tolerance_hours", value=48, changed_at=now))
     db_session.flush()
-    assert not services.unanswered(db_session, [notice])
+    assert not services.map_unanswered_gaps(db_session, [notice])
 
 
 def test_nothing_is_asked_or_taken_down_while_the_clock_has_just_jumped(
@@ -205,32 +205,32 @@ def test_rule_k20_what_the_first_release_took_for_broken_is_asked_about_too(
     db_session.commit()
     clock.stop("2016-11-24T09:00")
     assert "inte har visats" not in client.get("/anslagstavla").words
-    assert services.unanswered(db_session, [the_notice(db_session, posted)])
+    assert services.map_unanswered_gaps(db_session, [the_notice(db_session, posted)])
 
-    services.answer(
+    services.resolve_display_gaps(
         db_session,
         actor=cycle.office(world),
         meeting_id=posted.id,
         posting_id=marked.id,
-        shown=shown,
+        was_displayed=shown,
     )
     db_session.commit()
 
-    (notice,) = queries.notices(db_session, kernel_clock.today())
+    (notice,) = queries.list_public_notices(db_session, kernel_clock.today())
     assert notice.posted_on == (date(2016, 11, 21) if shown else date(2016, 11, 24))
-    assert services.unanswered(db_session, [the_notice(db_session, posted)]) == {}
-    assert len(queries.postings_of(db_session, posted.id)) == (1 if shown else 2)
+    assert services.map_unanswered_gaps(db_session, [the_notice(db_session, posted)]) == {}
+    assert len(queries.list_meeting_postings(db_session, posted.id)) == (1 if shown else 2)
 
 
 def test_the_office_is_asked_to_look_until_somebody_has_read_the_board(
     app, db_session, world, posted, clock, client
 ):
     clock.stop("2016-11-21T17:00")
-    window().looked(in_vain=True)
+    get_window().record_probe(failed=True)
     assert asked_of(app, db_session, cycle.office(world)) == []
 
     clock.move(minutes=20)
-    window().looked(in_vain=True)
+    get_window().record_probe(failed=True)
     assert asked_of(app, db_session, cycle.office(world)) == [
         (
             (
@@ -243,7 +243,7 @@ def test_the_office_is_asked_to_look_until_somebody_has_read_the_board(
 
     client.get("/anslagstavla")
     clock.move(hours=2)
-    window().looked(in_vain=True)
+    get_window().record_probe(failed=True)
     assert asked_of(app, db_session, cycle.office(world)) == []
 
 
@@ -287,8 +287,8 @@ def test_rule_k20_the_time_to_appeal_is_not_over_until_it_is_on_every_board(
     digital = the_notice(db_session, posted)
 
     def told():
-        (row,) = queries.public_appeal_periods(db_session, [posted.id])
-        assert queries.appeal_period(db_session, digital.minutes_version_id) == row.period
+        (row,) = queries.list_public_appeal_periods(db_session, [posted.id])
+        assert queries.get_appeal_period(db_session, digital.minutes_version_id) == row.period
         return row.period.last_day
 
     clock.stop("2016-11-22T12:00")
@@ -302,7 +302,7 @@ def test_rule_k20_the_time_to_appeal_is_not_over_until_it_is_on_every_board(
     clock.stop("2016-12-14T12:00")
     services.mark_broken(db_session, **about, posting_id=digital.id)
     assert told() is None
-    services.post_anew(db_session, **about, posting_id=digital.id, posted_on=date(2016, 12, 14))
+    services.repost_notice(db_session, **about, posting_id=digital.id, posted_on=date(2016, 12, 14))
     assert told() == date(2017, 1, 4)
     clock.stop("2017-02-01T12:00")
     assert told() == date(2017, 1, 4)

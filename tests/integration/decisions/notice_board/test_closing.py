@@ -26,7 +26,7 @@ def watched(session, start, end, pause=60):
 
 def digital(session, meeting):
     session.flush()
-    return queries.postings_of(session, meeting.id)[0]
+    return queries.list_meeting_postings(session, meeting.id)[0]
 
 
 def test_rule_k20_the_proof_says_that_the_notice_was_shown_the_whole_time(db_session, world, clock):
@@ -35,7 +35,7 @@ def test_rule_k20_the_proof_says_that_the_notice_was_shown_the_whole_time(db_ses
     watched(db_session, clock.stop("2016-12-01T05:20"), clock.stop("2016-12-12T23:59"), 240)
     clock.stop(DOWN)
 
-    services.take_down_due(db_session)
+    services.take_down_due_notices(db_session)
 
     posting = digital(db_session, meeting)
     told = posting.closing_proof.data
@@ -74,12 +74,12 @@ def test_rule_k20_the_proof_of_a_broken_notice_says_that_it_was_broken(db_sessio
     posting = digital(db_session, meeting)
     watched(db_session, cycle.AFTERNOON, cycle.AFTERNOON + timedelta(hours=5))
     clock.stop("2016-11-24T09:00")
-    services.answer(
+    services.resolve_display_gaps(
         db_session,
         actor=cycle.office(world),
         meeting_id=meeting.id,
         posting_id=posting.id,
-        shown=False,
+        was_displayed=False,
     )
     db_session.expire_all()
 
@@ -109,7 +109,7 @@ def test_rule_f7_a_physical_board_has_its_own_proof_of_what_was_registered(
     clock.stop("2016-12-14T09:00")
     if broken:
         services.mark_broken(db_session, **values)
-        services.post_anew(db_session, **values, posted_on=date(2016, 12, 14))
+        services.repost_notice(db_session, **values, posted_on=date(2016, 12, 14))
     else:
         services.register_taken_down(db_session, **values, taken_down_on=date(2016, 12, 13))
 
@@ -135,7 +135,7 @@ def test_the_office_and_the_auditor_see_how_the_notice_has_been_shown_and_the_pr
 
     watched(db_session, clock.stop("2016-11-22T13:01"), clock.stop("2016-12-12T23:50"))
     clock.stop(DOWN)
-    services.take_down_due(db_session)
+    services.take_down_due_notices(db_session)
     db_session.flush()
 
     auditor = as_user(world.auditor)
@@ -179,7 +179,7 @@ def test_rule_k20_what_was_set_of_a_notice_is_never_changed_back(db_session, wor
     meeting, _ = cycle.attested(db_session, world)
     watched(db_session, cycle.AFTERNOON, clock.stop("2016-12-12T23:59"))
     clock.stop(DOWN)
-    services.take_down_due(db_session)
+    services.take_down_due_notices(db_session)
     posting = digital(db_session, meeting)
     services_broken = update(Posting).values(broken_at=clock.move(hours=1))
     assert not refused(db_session, services_broken)
@@ -211,7 +211,7 @@ def test_rule_k20_what_was_seen_of_the_board_only_grows(db_session, world, clock
 
 def test_rule_k20_the_longest_pause_between_two_looks_is_kept(db_session, world, clock):
     for minutes in (0, 5, 6, 15, 40):
-        proving.note_seen(db_session, at=cycle.AFTERNOON + timedelta(minutes=minutes))
+        proving.record_seen(db_session, at=cycle.AFTERNOON + timedelta(minutes=minutes))
 
     rows = db_session.scalars(select(BoardWatch).order_by(BoardWatch.id)).all()
     assert [one.longest_pause for one in rows] == [600, 0]

@@ -39,7 +39,7 @@ def links(element):
 def test_the_feed_has_everything_that_rfc_4287_asks_for(db_session, world, client, app):
     meeting, _ = cycle.attested(db_session, world)
     cycle.summoned(db_session, world, date(2016, 12, 9))
-    (posting,) = queries.postings_of(db_session, meeting.id)
+    (posting,) = queries.list_meeting_postings(db_session, meeting.id)
     base = app.extensions["settings"].base_url.rstrip("/")
 
     feed = read(client)
@@ -66,7 +66,7 @@ def test_the_feed_has_everything_that_rfc_4287_asks_for(db_session, world, clien
 def test_an_entry_keeps_its_id_and_says_when_it_was_last_changed(db_session, world, client, clock):
     meeting, _ = cycle.attested(db_session, world)
     (before,) = read(client).findall(f"{ATOM}entry")
-    (posting,) = queries.postings_of(db_session, meeting.id)
+    (posting,) = queries.list_meeting_postings(db_session, meeting.id)
     now = clock.move(hours=5)
     services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
 
@@ -111,7 +111,7 @@ PICTURES = {"img", "picture", "video", "audio", "iframe", "object", "embed", "ca
 def test_rule_k18_the_board_holds_notices_alone_and_no_pictures(db_session, world, client):
     meeting, _ = cycle.attested(db_session, world)
     cycle.summoned(db_session, world, date(2016, 12, 9))
-    (posting,) = queries.postings_of(db_session, meeting.id)
+    (posting,) = queries.list_meeting_postings(db_session, meeting.id)
 
     for address in ("/anslagstavla", f"/anslagstavla/{posting.id}"):
         page = client.get(address)

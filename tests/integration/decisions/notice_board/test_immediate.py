@@ -30,7 +30,7 @@ def test_rule_imm_a_paragraph_attested_at_once_has_its_own_notice_the_same_day(
 ):
     meeting, paragraph_id = alone
 
-    (posting,) = queries.postings_of(db_session, meeting.id)
+    (posting,) = queries.list_meeting_postings(db_session, meeting.id)
     assert (posting.paragraphs, posting.last_day) == ("§ 5", date(2016, 12, 12))
     assert posting.minutes_version.paragraph_id == paragraph_id
     assert meeting.state is MeetingState.MINUTES_DRAFTING
@@ -53,11 +53,11 @@ def test_rule_imm_the_minutes_have_their_own_notice_beside_it_and_alone_take_the
     db_session.flush()
 
     assert meeting.state is MeetingState.POSTED
-    assert len(queries.postings_about(db_session, meeting.id)) == 1
-    services.take_down_due(db_session)
-    (own,) = queries.postings_about(db_session, meeting.id, paragraph_id)
+    assert len(queries.list_postings_about(db_session, meeting.id)) == 1
+    services.take_down_due_notices(db_session)
+    (own,) = queries.list_postings_about(db_session, meeting.id, paragraph_id)
     cycle.watched(db_session, clock.stop("2016-12-13T00:00"))
-    services.take_down_due(db_session)
+    services.take_down_due_notices(db_session)
 
     db_session.flush()
     db_session.expire_all()
@@ -66,7 +66,7 @@ def test_rule_imm_the_minutes_have_their_own_notice_beside_it_and_alone_take_the
     assert meeting.state is MeetingState.POSTED
     cycle.watched(db_session, clock.stop("2016-12-15T00:00"), clock.move(days=-2))
     clock.move(days=2)
-    services.take_down_due(db_session)
+    services.take_down_due_notices(db_session)
     assert meeting.state is MeetingState.FINAL
 
 
@@ -98,7 +98,7 @@ def test_rule_k19_a_physical_board_waits_for_the_paragraph_from_its_own_attestat
     office.post(action, data=page.form(action))
 
     assert text not in asked()
-    assert queries.missing_boards(db_session, meeting.id, paragraph_id) == []
+    assert queries.list_missing_boards(db_session, meeting.id, paragraph_id) == []
     with pytest.raises(DomainError) as twice:
         services.register_posting(
             db_session,

@@ -33,7 +33,7 @@ def post(session, meeting, board, day):
 
 def last_day(session, version):
     session.flush()
-    return queries.appeal_period(session, version.id).last_day
+    return queries.get_appeal_period(session, version.id).last_day
 
 
 def requests(outbox):
@@ -46,7 +46,7 @@ def test_rule_f7_the_appeal_period_runs_from_the_last_members_notice(
 ):
     region, alvby, norrsele = create_member_boards(db_session, world)
     meeting, version = cycle.attested(db_session, world)
-    (own,) = queries.postings_of(db_session, meeting.id)
+    (own,) = queries.list_meeting_postings(db_session, meeting.id)
 
     mails = requests(outbox)
     assert [mail.recipient for mail in mails] == [
@@ -60,7 +60,7 @@ def test_rule_f7_the_appeal_period_runs_from_the_last_members_notice(
     post(db_session, meeting, region, date(2016, 11, 22))
     post(db_session, meeting, alvby, date(2016, 11, 24))
     assert (last_day(db_session, version), meeting.state) == (None, MeetingState.ATTESTED)
-    assert services.announced_sentence(db_session, version.id) == ""
+    assert services.describe_announcement(db_session, version.id) == ""
     for address in ("/anslagstavla", "/anslagstavla/flode.xml"):
         assert domain.LAST_DAY_PENDING in client.get(address).text
 
@@ -69,8 +69,10 @@ def test_rule_f7_the_appeal_period_runs_from_the_last_members_notice(
     assert last_day(db_session, version) == date(2016, 12, 15)
     assert meeting.state is MeetingState.POSTED
     assert final.proof.data["overklagande_sista_dag"] == "2016-12-15"
-    assert queries.notices(db_session, date(2016, 11, 24))[0].appeal_until == date(2016, 12, 15)
-    assert services.announced_sentence(db_session, version.id).endswith("24 november 2016.")
+    assert queries.list_public_notices(db_session, date(2016, 11, 24))[0].appeal_until == date(
+        2016, 12, 15
+    )
+    assert services.describe_announcement(db_session, version.id).endswith("24 november 2016.")
     assert services.verify_postings(db_session)[0].findings == ()
 
     services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=final.id)
@@ -82,10 +84,10 @@ def test_rule_f7_the_period_never_ends_while_a_member_has_no_board(
 ):
     meeting, version = cycle.attested(db_session, world)
     cycle.watched(db_session, clock.stop("2017-02-01T10:00"))
-    services.take_down_due(db_session)
+    services.take_down_due_notices(db_session)
 
     assert (last_day(db_session, version), meeting.state) == (None, MeetingState.ATTESTED)
-    assert queries.members_without_board(db_session, version.id) == world.members[2:]
+    assert queries.list_members_without_board(db_session, version.id) == world.members[2:]
 
     cycle.post_at_members(db_session, world, meeting)
 
@@ -109,14 +111,14 @@ def test_boards_and_members_that_come_later_leave_earlier_notices_alone(
     )
 
     assert last_day(db_session, version) == date(2016, 12, 12)
-    assert queries.missing_boards(db_session, meeting.id) == []
-    assert queries.waiting_boards(db_session, date(2016, 11, 21)) == []
+    assert queries.list_missing_boards(db_session, meeting.id) == []
+    assert queries.list_waiting_boards(db_session, date(2016, 11, 21)) == []
 
 
 def test_rule_k20_a_board_without_a_public_address_starts_no_appeal_period(db_session, world):
     postpone_local_members(db_session, world)
     meeting, version = cycle.attested(db_session, world)
-    (own,) = queries.postings_of(db_session, meeting.id)
+    (own,) = queries.list_meeting_postings(db_session, meeting.id)
 
     assert (own.reachable, meeting.state) == (False, MeetingState.ATTESTED)
     assert last_day(db_session, version) is None
@@ -151,7 +153,7 @@ def test_the_office_names_a_members_board_sends_the_notice_and_records_the_day(
     assert client.post(f"{PAGE}/tavla/{board.id}", data=day).status_code == 303
 
     assert [mail.recipient for mail in requests(outbox)] == ["registrator@alvby.example"]
-    assert queries.members_without_board(db_session, version.id) == [
+    assert queries.list_members_without_board(db_session, version.id) == [
         world.members[2],
         world.members[4],
     ]
@@ -167,6 +169,6 @@ def test_the_members_boards_share_one_task(app, db_session, world):
     cycle.attested(db_session, world)
 
     with app.test_request_context():
-        tasks = routes.notice_tasks(db_session, cycle.office(world), date(2016, 11, 21))
+        tasks = routes.list_notice_tasks(db_session, cycle.office(world), date(2016, 11, 21))
 
     assert [(task.href, task.due) for task in tasks] == [(PAGE, date(2016, 11, 23))]

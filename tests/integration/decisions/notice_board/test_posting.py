@@ -21,7 +21,7 @@ ATTESTED = date(2016, 11, 21)
 
 def postings(session, meeting):
     session.flush()
-    return list(queries.postings_of(session, meeting.id))
+    return list(queries.list_meeting_postings(session, meeting.id))
 
 
 def put_up(session, meeting, board, day=ATTESTED, actor=None):
@@ -52,12 +52,12 @@ def test_rule_f7_the_meeting_is_posted_when_every_board_of_the_charter_has_its_n
 ):
     meeting, _ = cycle.attested(db_session, world)
     assert meeting.state is MeetingState.ATTESTED
-    assert queries.missing_boards(db_session, meeting.id) == [physical]
+    assert queries.list_missing_boards(db_session, meeting.id) == [physical]
 
     put_up(db_session, meeting, physical)
 
     assert meeting.state is MeetingState.POSTED
-    assert queries.missing_boards(db_session, meeting.id) == []
+    assert queries.list_missing_boards(db_session, meeting.id) == []
     assert [p.notice_board.name for p in postings(db_session, meeting)] == [
         "Digital anslagstavla",
         "Kansliets anslagstavla",
@@ -183,13 +183,15 @@ def test_rule_k20_the_digital_notice_is_taken_down_the_day_after_the_last_day(
     (posting,) = postings(db_session, meeting)
 
     cycle.watched(db_session, clock.stop("2016-12-12T23:59"))
-    services.take_down_due(db_session)
+    services.take_down_due_notices(db_session)
     assert posting.taken_down_at is None
-    assert [one.id for one in queries.notices(db_session, date(2016, 12, 12))] == [posting.id]
+    assert [one.id for one in queries.list_public_notices(db_session, date(2016, 12, 12))] == [
+        posting.id
+    ]
 
     now = clock.stop("2016-12-13T00:00")
-    assert queries.notices(db_session, date(2016, 12, 13)) == []
-    services.take_down_due(db_session)
+    assert queries.list_public_notices(db_session, date(2016, 12, 13)) == []
+    services.take_down_due_notices(db_session)
     assert posting.taken_down_at == now
     assert meeting.state is MeetingState.FINAL
     assert audit_log.list_state_changes(db_session, meeting)[-1].event == "finish"
@@ -212,7 +214,7 @@ def test_rule_k20_the_meeting_is_final_only_when_every_board_is_empty(
         )
 
     cycle.watched(db_session, clock.stop("2016-12-13T09:00"))
-    services.take_down_due(db_session)
+    services.take_down_due_notices(db_session)
     assert meeting.state is MeetingState.POSTED
     for day, code in (
         (date(2016, 12, 12), "posting.down_too_early"),
@@ -236,7 +238,7 @@ def test_rule_f7_a_board_that_was_forgotten_keeps_the_meeting_open(
     meeting, _ = cycle.attested(db_session, world)
     cycle.watched(db_session, clock.stop("2016-12-13T00:00"))
 
-    services.take_down_due(db_session)
+    services.take_down_due_notices(db_session)
     assert meeting.state is MeetingState.ATTESTED
     put_up(db_session, meeting, physical, date(2016, 12, 13))
     assert meeting.state is MeetingState.POSTED
@@ -246,7 +248,7 @@ def test_an_extract_tells_nothing_of_a_notice_that_was_not_put_up(db_session, wo
     world.notice_board.ended_on = date(2016, 1, 1)
     _, version = cycle.attested(db_session, world)
 
-    assert services.announced_sentence(db_session, version.id) == ""
+    assert services.describe_announcement(db_session, version.id) == ""
 
 
 def test_the_digital_notice_is_not_taken_down_by_hand(db_session, world, clock):
@@ -275,7 +277,7 @@ def test_rule_k20_a_broken_notice_is_put_up_anew_with_a_new_period(
     clock.move(days=5)
     services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=first.id)
 
-    made = services.post_anew(
+    made = services.repost_notice(
         db_session,
         actor=None,
         meeting_id=meeting.id,
@@ -295,7 +297,7 @@ def test_rule_k20_only_a_broken_notice_is_put_up_anew_and_only_once(db_session, 
     (posting,) = postings(db_session, meeting)
 
     def anew():
-        return services.post_anew(
+        return services.repost_notice(
             db_session,
             actor=None,
             meeting_id=meeting.id,
@@ -325,11 +327,13 @@ def test_rule_k20_a_period_that_was_broken_does_not_end_until_it_is_posted_anew(
     services.mark_broken(db_session, actor=None, meeting_id=meeting.id, posting_id=posting.id)
     clock.stop("2016-12-20T09:00")
 
-    services.take_down_due(db_session)
+    services.take_down_due_notices(db_session)
 
     assert posting.taken_down_at is None
     assert meeting.state is MeetingState.POSTED
-    assert [one.id for one in queries.notices(db_session, date(2016, 12, 20))] == [posting.id]
+    assert [one.id for one in queries.list_public_notices(db_session, date(2016, 12, 20))] == [
+        posting.id
+    ]
 
 
 def test_a_posting_of_another_meeting_is_not_found(db_session, world):

@@ -29,7 +29,7 @@ def refused(session, statement):
 
 def test_rule_k19_the_database_refuses_to_edit_or_remove_a_notice(db_session, world):
     meeting, _ = cycle.attested(db_session, world)
-    (posting,) = queries.postings_of(db_session, meeting.id)
+    (posting,) = queries.list_meeting_postings(db_session, meeting.id)
 
     for column in ("posted_on", "last_day", "take_down_on", "paragraphs", "kept_at", "body_name"):
         value = "annat" if column in {"paragraphs", "kept_at", "body_name"} else date(2017, 1, 1)

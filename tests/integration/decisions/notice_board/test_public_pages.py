@@ -26,7 +26,7 @@ def links(page):
 
 def posting_of(session, meeting):
     session.flush()
-    return queries.postings_of(session, meeting.id)[0]
+    return queries.list_meeting_postings(session, meeting.id)[0]
 
 
 def test_rule_k17_the_notice_board_is_reached_from_the_start_page_without_a_login(
@@ -138,7 +138,7 @@ def test_a_notice_on_two_digital_boards_is_shown_once(db_session, world, client)
     meeting, _ = cycle.attested(db_session, world)
 
     assert client.get("/anslagstavla").words.count("är justerat") == 1
-    both = queries.postings_of(db_session, meeting.id)
+    both = queries.list_meeting_postings(db_session, meeting.id)
     assert [client.get(f"/anslagstavla/{one.id}").status_code for one in both] == [200, 200]
 
 
@@ -238,7 +238,7 @@ def test_the_office_registers_a_physical_notice_and_gets_its_proof(db_session, w
     assert "Kansliets anslagstavla Inte uppsatt" in page.words
     assert (done.status_code, done.location) == (303, f"{DAY}/anslag")
     assert "Inte uppsatt" not in after.words
-    physical = queries.postings_of(db_session, meeting.id)[1]
+    physical = queries.list_meeting_postings(db_session, meeting.id)[1]
     proof = office.get(f"{DAY}/anslag/{physical.id}/bevis")
     assert proof.heading == "Bevis om anslag, Kansliets anslagstavla"
     assert "Inga Stolt" in proof.words

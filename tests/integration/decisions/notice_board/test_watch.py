@@ -14,7 +14,7 @@ from werkzeug.serving import make_server
 from werkzeug.wrappers import Response
 
 from app.decisions.notice_board.models import BoardWatch
-from app.decisions.notice_board.routes.public import window
+from app.decisions.notice_board.routes.public import get_window
 from app.decisions.notice_board.services import proving
 from app.kernel.database import db
 from tests.factories import cycle
@@ -73,22 +73,22 @@ def test_rule_k20_a_look_at_the_public_page_is_noted_at_most_every_few_minutes(s
     with app.app_context():
         for minutes in (0, 1, 2, 2):
             clock.move(minutes=minutes)
-            proving.keep_watch(window())
+            proving.check_board(get_window())
 
         assert spans() == [(begun, begun + timedelta(minutes=5))]
-        assert window().out_of_reach_since is None
+        assert get_window().out_of_reach_since is None
 
 
 def test_rule_k20_a_server_that_cannot_reach_its_own_address_notes_what_it_shows(served, caplog):
     with nobody() as address:
         app, listening = served(address)
         with app.app_context():
-            proving.keep_watch(window())
+            proving.check_board(get_window())
             assert spans() == []
 
-            proving.keep_watch(window(), listening)
+            proving.check_board(get_window(), listening)
             assert len(spans()) == 1
-            assert window().out_of_reach_since is not None
+            assert get_window().out_of_reach_since is not None
     assert "visade inte sina anslag" in caplog.text
 
 
@@ -99,7 +99,7 @@ def test_rule_k20_somebody_elses_page_at_the_address_says_nothing_of_the_board(s
     with answering(answer) as other:
         app, listening = served(f"http://127.0.0.1:{other.server_port}")
         with app.app_context():
-            proving.keep_watch(window(), listening)
+            proving.check_board(get_window(), listening)
             assert len(spans()) == 1
 
 
@@ -114,7 +114,7 @@ def test_rule_k20_an_address_that_keeps_the_board_from_the_public_is_not_noted(s
     with answering(answer) as proxy:
         app, listening = served(f"http://127.0.0.1:{proxy.server_port}")
         with app.app_context():
-            proving.keep_watch(window(), listening)
+            proving.check_board(get_window(), listening)
             assert spans() == []
 
 
@@ -125,11 +125,11 @@ def test_rule_k20_what_somebody_got_to_read_is_noted_though_nobody_can_look(serv
         assert "är justerat" in app.test_client().get("/anslagstavla").text
         clock.move(minutes=2)
         with app.app_context():
-            proving.keep_watch(window())
+            proving.check_board(get_window())
             assert spans() == [(read_at, read_at)]
 
             clock.move(minutes=5)
-            proving.keep_watch(window())
+            proving.check_board(get_window())
             assert spans() == [(read_at, read_at)]
 
 
@@ -137,16 +137,16 @@ def test_an_empty_board_is_not_looked_at(app, db_session, clock):
     create_world(db_session)
     db_session.commit()
 
-    proving.keep_watch(window())
+    proving.check_board(get_window())
 
     assert spans() == []
-    assert window().out_of_reach_since is None
+    assert get_window().out_of_reach_since is None
 
 
 def test_looks_close_to_each_other_are_one_span_and_a_break_begins_another(db_session, clock):
     start = clock.stop(cycle.AFTERNOON)
     for minutes in (0, 10, 25, 60, 65):
-        proving.note_seen(db_session, at=start + timedelta(minutes=minutes))
+        proving.record_seen(db_session, at=start + timedelta(minutes=minutes))
 
     at = [start + timedelta(minutes=m) for m in (0, 25, 60, 65)]
     assert spans(db_session) == [(at[0], at[1]), (at[2], at[3])]
@@ -155,7 +155,7 @@ def test_looks_close_to_each_other_are_one_span_and_a_break_begins_another(db_se
 def test_rule_k20_a_note_from_a_clock_that_was_ahead_does_not_stop_the_next_ones(db_session, clock):
     start = clock.stop(cycle.AFTERNOON)
     for minutes in (0, 14 * 60, 5, 10):
-        proving.note_seen(db_session, at=start + timedelta(minutes=minutes))
+        proving.record_seen(db_session, at=start + timedelta(minutes=minutes))
 
     ahead = start + timedelta(hours=14)
     assert spans(db_session) == [(start, start + timedelta(minutes=10)), (ahead, ahead)]
@@ -164,4 +164,7 @@ def test_rule_k20_a_note_from_a_clock_that_was_ahead_does_not_stop_the_next_ones
 def test_rule_k20_a_server_that_does_not_answer_itself_proves_nothing():
     with socket.socket() as silent:  # has its port, and does not listen
         silent.bind(("127.0.0.1", 0))
-        assert proving.look_inside(silent, "https://klubba.example", [1]) is proving.Look.UNKNOWN
+        assert (
+            proving.probe_local_socket(silent, "https://klubba.example", [1])
+            is proving.ProbeResult.UNKNOWN
+        )

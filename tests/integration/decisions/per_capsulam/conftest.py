@@ -39,7 +39,7 @@ def draft(db_session, director):
 
     def do(**values):
         facts = QuestionFacts(**(FACTS | values))
-        return services.prepare(db_session, actor=director, facts=facts)
+        return services.create_question(db_session, actor=director, facts=facts)
 
     return do
 
@@ -48,7 +48,7 @@ def draft(db_session, director):
 def asked(db_session, director, draft):
     """A question that the five regulars have been sent."""
     found = draft()
-    services.send(db_session, actor=director, decision_id=found.id, nobody_recused=True)
+    services.send_question(db_session, actor=director, decision_id=found.id, nobody_recused=True)
     return found
 
 
@@ -58,7 +58,7 @@ def say(db_session):
 
     def do(user, found, form=FormAnswer.YES, matter=MatterAnswer.YES, **values):
         given = {"password": PASSWORD, "code": code_for(db_session, user)} | values
-        services.answer(
+        services.record_answer(
             db_session,
             actor=actor_for(user),
             decision_id=found.id,

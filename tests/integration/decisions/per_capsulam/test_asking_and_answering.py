@@ -13,7 +13,7 @@ from app.association.accounts.services import factors, passkeys
 from app.association.organisation.models import Setting
 from app.association.register import queries as register
 from app.decisions.per_capsulam import queries, services
-from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer, PcState, hash_of
+from app.decisions.per_capsulam.domain import FormAnswer, MatterAnswer, PcState, hash_question
 from app.decisions.per_capsulam.services import QuestionFacts
 from app.documents.sealing import queries as sealing
 from app.kernel.core.errors import DomainError, NotFound
@@ -54,14 +54,16 @@ def test_rule_pc_every_regular_is_asked_and_no_substitute(db_session, world, ask
     assert len(outbox()) == 5
     assert "Säger någon nej till formen" in outbox()[0].body
     assert asked.case.heading == FACTS["heading"]
-    assert hash_of(asked.frozen) == asked.frozen_sha256
+    assert hash_question(asked.frozen) == asked.frozen_sha256
 
 
 def test_rule_pc_what_is_sent_is_frozen(db_session, director, asked):
     facts = QuestionFacts(**FACTS)
     refused(
         "per_capsulam.frozen",
-        lambda: services.edit(db_session, actor=director, decision_id=asked.id, facts=facts),
+        lambda: services.edit_question(
+            db_session, actor=director, decision_id=asked.id, facts=facts
+        ),
     )
     for statement in (
         f"UPDATE per_capsulam_decision SET heading = 'Annat' WHERE id = {asked.id}",
@@ -76,19 +78,21 @@ def test_rule_pc_what_is_sent_is_frozen(db_session, director, asked):
 
 def test_rule_pc_nothing_is_sent_while_something_is_lacking(db_session, director, draft):
     found = draft(clauses=[], deadline=date(2017, 2, 15))
-    assert services.lacking(db_session, found) == [
+    assert services.list_blockers(db_session, found) == [
         "per_capsulam.no_clauses",
         "per_capsulam.deadline_near",
     ]
     error = refused(
         "transition.blocked",
-        lambda: services.send(
+        lambda: services.send_question(
             db_session, actor=director, decision_id=found.id, nobody_recused=False
         ),
     )
     assert "per_capsulam.recusal" in error.details["reasons"]
-    services.edit(db_session, actor=director, decision_id=found.id, facts=QuestionFacts(**FACTS))
-    assert services.lacking(db_session, found) == []
+    services.edit_question(
+        db_session, actor=director, decision_id=found.id, facts=QuestionFacts(**FACTS)
+    )
+    assert services.list_blockers(db_session, found) == []
 
 
 def test_a_paper_is_part_of_what_is_frozen(db_session, director, draft):
@@ -100,9 +104,9 @@ def test_a_paper_is_part_of_what_is_frozen(db_session, director, draft):
     )
     services.remove_paper(db_session, **values, paper_id=other.id)
     with pytest.raises(NotFound):
-        queries.paper(found, other.id)
+        queries.get_paper(found, other.id)
     db_session.expire_all()
-    services.send(db_session, **values, nobody_recused=True)
+    services.send_question(db_session, **values, nobody_recused=True)
     assert kept.title == "Ansökan"
     assert kept.file_version.sha256 in found.frozen
     refused(
@@ -137,7 +141,7 @@ def test_rule_pc_all_answers_decide_and_the_votes_are_printed(
     )
     assert [row.heading for row in rows] == [f"{found.label}, {found.heading}"]
     assert "4 ja och 1 nej" in outbox()[-1].body
-    assert [one.id for one in queries.of_case(db_session, found.case_id)] == [found.id]
+    assert [one.id for one in queries.list_for_case(db_session, found.case_id)] == [found.id]
     for statement in (
         f"UPDATE per_capsulam_decision SET carried = NOT carried WHERE id = {found.id}",
         f"UPDATE per_capsulam_answer SET matter = 'yes' WHERE decision_id = {found.id}",
@@ -209,14 +213,14 @@ def test_rule_pc_a_passkey_answers_only_the_question_it_was_asked_about(
         credential=key.create(passkeys.begin_registration(db_session, actor=actor)),
     )
     other = draft(heading="En annan fråga")
-    services.send(db_session, actor=director, decision_id=other.id, nobody_recused=True)
+    services.send_question(db_session, actor=director, decision_id=other.id, nobody_recused=True)
     options = passkeys.begin_assertion(
         db_session, actor.user_id, purpose=Purpose.SIGN, bound_to=asked.frozen_sha256
     )
     assertion = key.get(options)
     refused("accounts.passkey_lapsed", lambda: say(user, other, assertion=assertion))
     say(user, asked, assertion=assertion)
-    assert queries.decision(db_session, asked.id).answers[0].assurance == "password_passkey"
+    assert queries.get_question(db_session, asked.id).answers[0].assurance == "password_passkey"
 
 
 def test_who_has_not_answered_is_reminded_once_and_then_it_lapses(
@@ -246,13 +250,13 @@ def test_who_has_not_answered_is_reminded_once_and_then_it_lapses(
 
 def test_a_question_in_a_case_that_there_is_opens_no_new_one(db_session, director, draft, asked):
     other = draft(heading="En fråga till", case_id=asked.case_id)
-    services.send(db_session, actor=director, decision_id=other.id, nobody_recused=True)
+    services.send_question(db_session, actor=director, decision_id=other.id, nobody_recused=True)
     assert other.case_id == asked.case_id
 
 
 def test_what_has_ended_while_the_worker_looked_does_not_lapse(db_session, director, asked):
-    services.withdraw(db_session, actor=director, decision_id=asked.id, reason="Fel.")
-    services._watch(db_session, asked.id)
+    services.withdraw_question(db_session, actor=director, decision_id=asked.id, reason="Fel.")
+    services._advance_question(db_session, asked.id)
     assert asked.state is PcState.WITHDRAWN
 
 
@@ -268,13 +272,17 @@ def test_one_silent_member_is_named(db_session, world, asked, say, outbox, clock
 def test_a_question_is_taken_back_with_a_reason(db_session, director, draft, asked, outbox):
     refused(
         "per_capsulam.no_withdrawal_reason",
-        lambda: services.withdraw(db_session, actor=director, decision_id=asked.id, reason=" "),
+        lambda: services.withdraw_question(
+            db_session, actor=director, decision_id=asked.id, reason=" "
+        ),
     )
-    services.withdraw(db_session, actor=director, decision_id=asked.id, reason="Fel belopp ")
+    services.withdraw_question(
+        db_session, actor=director, decision_id=asked.id, reason="Fel belopp "
+    )
     assert asked.state is PcState.WITHDRAWN
     assert "Fel belopp. Inget beslut har fattats." in outbox()[-1].body
     before = len(outbox())
-    services.withdraw(db_session, actor=director, decision_id=draft().id, reason="Onödig.")
+    services.withdraw_question(db_session, actor=director, decision_id=draft().id, reason="Onödig.")
     assert len(outbox()) == before
 
 
@@ -311,10 +319,10 @@ def test_rule_pc_it_is_unreported_until_its_paragraph_is_attested(
 ):
     found = decided(world, asked, say)
     meeting, _ = take_up(db_session, director, world)
-    assert queries.unfinished(db_session) == [found]
+    assert queries.list_unfinished(db_session) == [found]
     board.attested(db_session, world, meeting)
     assert (found.notified_in or "").startswith("§ ")
-    assert queries.unfinished(db_session) == []
+    assert queries.list_unfinished(db_session) == []
 
 
 @pytest.mark.parametrize("outcome", [Outcome.WITHDRAWN, None])
@@ -332,7 +340,7 @@ def test_rule_pc_what_the_meeting_did_not_treat_waits_again(
     else:
         paragraph.agenda_item_id = None
     board.attested(db_session, world, meeting)
-    assert queries.unfinished(db_session) == [found]
+    assert queries.list_unfinished(db_session) == [found]
 
 
 class TestVerifying:
@@ -350,7 +358,7 @@ class TestVerifying:
         other = draft(heading="Med en handling")
         values = {"actor": director, "decision_id": other.id}
         services.add_paper(db_session, **values, filename="A.pdf", content=PDF)
-        services.send(db_session, **values, nobody_recused=True)
+        services.send_question(db_session, **values, nobody_recused=True)
         decided(world, other, say)
         decided(world, asked, say)
         assert self.findings(db_session) == []
@@ -364,13 +372,15 @@ class TestVerifying:
             db_session, actor=director, decision_id=found.id, filename="A.pdf", content=PDF
         )
         db_session.expire_all()
-        services.send(db_session, actor=director, decision_id=found.id, nobody_recused=True)
+        services.send_question(
+            db_session, actor=director, decision_id=found.id, nobody_recused=True
+        )
         decided(world, found, say)
 
         stored(found.file_version.sha256).unlink()
         with db_session.no_autoflush:
             found.frozen, found.answers[0].frozen_sha256 = "{}", "0" * 64
-            said = [finding.sentence for finding in services._faults(found)]
+            said = [finding.sentence for finding in services._iter_findings(found)]
         db_session.rollback()
         assert said == [
             "Den låsta frågan har ändrats sedan den skickades.",

@@ -71,7 +71,7 @@ def test_rule_pc_from_the_draft_to_the_question_that_is_sent(office, db_session,
     for after in ("andra", "handlingar", "skicka"):
         assert office.get(f"{own}/{after}").location == own
     assert office.get(f"{own}/beslut.docx").location == own
-    (paper,) = queries.decision(db_session, 1).papers
+    (paper,) = queries.get_question(db_session, 1).papers
     assert office.get(f"{papers}/{paper.id}").data == PDF
     assert office.get(f"{own}/svara").status_code == 403
 
@@ -96,7 +96,7 @@ def test_rule_pc_from_the_question_to_the_decision(
         assert "Ja till formen" in theirs.get(own).words
         assert theirs.get(f"{own}/svara").location == own or number < 4
 
-    found = queries.decision(db_session, asked.id)
+    found = queries.get_question(db_session, asked.id)
     assert found.state is PcState.DECIDED
     page = office.get(own)
     assert "Per capsulam 1/2017" in page.words
@@ -163,5 +163,5 @@ def test_an_answer_outlasts_a_failed_eid_and_is_then_confirmed(
 
     provider.visit(chair, path, cancelled.form())
 
-    (answer,) = queries.decision(db_session, asked.id).counted
+    (answer,) = queries.get_question(db_session, asked.id).counted
     assert (answer.matter, answer.statement, answer.assurance) == ("no", "För dyrt.", "eid")

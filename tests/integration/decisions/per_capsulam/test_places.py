@@ -106,7 +106,7 @@ def test_rule_pc_an_empty_place_stops_the_decision_until_a_substitute_is_called_
     before = len(outbox())
     services.watch_deadlines(db_session)
     assert outbox()[before:] == []  # nobody is reminded who may not answer
-    place = queries.places(db_session, asked).vacant[0]
+    place = queries.load_places(db_session, asked).vacant[0]
     values = {"actor": director, "decision_id": asked.id}
 
     for voter, person, code in (
@@ -114,8 +114,10 @@ def test_rule_pc_an_empty_place_stops_the_decision_until_a_substitute_is_called_
         (asked.voters[0].id, substitute.person_id, "place_held"),
     ):
         with pytest.raises(DomainError, match=code):
-            services.call_in(db_session, **values, voter_id=voter, person_id=person)
-    services.call_in(db_session, **values, voter_id=place.id, person_id=substitute.person_id)
+            services.call_in_substitute(db_session, **values, voter_id=voter, person_id=person)
+    services.call_in_substitute(
+        db_session, **values, voter_id=place.id, person_id=substitute.person_id
+    )
 
     assert recipients(outbox()[before:]) == [substitute.person.email]
     found = say(substitute, asked)
@@ -127,7 +129,7 @@ def test_rule_pc_an_empty_place_stops_the_decision_until_a_substitute_is_called_
     )
     assert said["utfall"].startswith("Alla 5 tillfrågade har svarat")
     with pytest.raises(DomainError, match="not_asked"):
-        services.call_in(db_session, **values, voter_id=place.id, person_id=1)
+        services.call_in_substitute(db_session, **values, voter_id=place.id, person_id=1)
 
 
 def test_a_substitute_without_a_login_is_named_and_not_called_in(
@@ -138,7 +140,7 @@ def test_a_substitute_without_a_login_is_named_and_not_called_in(
     substitute.password_hash = None
     db_session.flush()
     with pytest.raises(DomainError, match="substitute_lacks") as refused:
-        services.call_in(
+        services.call_in_substitute(
             db_session,
             actor=director,
             decision_id=asked.id,
@@ -153,7 +155,7 @@ def test_the_successor_comes_before_the_substitute_who_was_called_in(
 ):
     leaving, substitute = world.board_users[4], world.board_users[5]  # of another member
     end_seat(leaving)
-    services.call_in(
+    services.call_in_substitute(
         db_session,
         actor=director,
         decision_id=asked.id,
@@ -241,11 +243,11 @@ def test_rule_f14_the_chair_of_the_day_breaks_a_tie(db_session, world, asked, sa
         seat = db_session.scalars(select(Seat).where(Seat.person_id == user.person_id)).one()
         seat.role = role
     db_session.flush()
-    seats = queries.regulars(db_session, world.board.id)
-    assert queries.leader(seats) == vice.person_id
+    seats = queries.list_regulars(db_session, world.board.id)
+    assert queries.find_tie_breaker(seats) == vice.person_id
     say(vice, asked)
     say(chair, asked, matter=MatterAnswer.NO)
-    answers = queries.answers_of(asked, led_by=queries.leader(seats))
+    answers = queries.list_counted_answers(asked, led_by=queries.find_tie_breaker(seats))
     assert [answer.leads for answer in answers] == [True, False]
 
 
@@ -302,7 +304,9 @@ class TestThePages:
         appoint("Per Ny", 3)
         services.watch_deadlines(db_session)
         assert "Per Ny svarar i stället för dig." in browsers[silent].get(own).words
-        services.withdraw(db_session, actor=director, decision_id=asked.id, reason="Fel belopp.")
+        services.withdraw_question(
+            db_session, actor=director, decision_id=asked.id, reason="Fel belopp."
+        )
         assert "Fel belopp. Inget beslut har fattats." in browsers[silent].get(own).words
 
     def test_who_leaves_after_the_decision_sees_that_the_answer_counted(
@@ -379,7 +383,7 @@ def test_rule_pc_a_seat_that_is_vacant_from_the_start_is_told(
     found = draft()
     db_session.merge(Setting(name="board_seats", value=6, changed_at=found.created_at))
     assert "Styrelsen har en vakant plats" in office.get(f"{PATH}/{found.id}/skicka").words
-    services.send(db_session, actor=director, decision_id=found.id, nobody_recused=True)
+    services.send_question(db_session, actor=director, decision_id=found.id, nobody_recused=True)
 
     for user in world.board_users[:5]:
         found = say(user, found)

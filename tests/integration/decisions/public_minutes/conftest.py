@@ -41,8 +41,8 @@ def minutes(db_session, world):
 
 @kept
 def _decide_all(session, office, meeting):
-    for one in services.gather(session, meeting.id).left:
-        services.decide(
+    for one in services.load_masking_review(session, meeting.id).left:
+        services.decide_finding(
             session,
             actor=office,
             meeting_id=meeting.id,
@@ -54,9 +54,9 @@ def _decide_all(session, office, meeting):
 
 @kept
 def _publish(session, office, meeting, unpublish_on=None):
-    treatment = services.gather(session, meeting.id)
-    withdrawals = services.count_withdrawals(queries.versions(session, treatment.version.id))
-    made = services.publish(
+    treatment = services.load_masking_review(session, meeting.id)
+    withdrawals = services.count_withdrawals(queries.list_versions(session, treatment.version.id))
+    made = services.publish_minutes(
         session,
         actor=office,
         meeting_id=meeting.id,

@@ -65,8 +65,8 @@ def refusal(act, *args, **values):
 
 
 def decide(session, office, meeting, kind, verdict, **words):
-    found = public_minutes.gather(session, meeting.id)
+    found = public_minutes.load_masking_review(session, meeting.id)
     key = next(one.key for one in found.left if one.kind is kind)
-    public_minutes.decide(
+    public_minutes.decide_finding(
         session, actor=office, meeting_id=meeting.id, key=key, verdict=verdict, **words
     )

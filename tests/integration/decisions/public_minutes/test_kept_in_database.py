@@ -103,7 +103,7 @@ def test_what_is_taken_away_stays_away(db_session, office, published):
     early = update(PublishedVersion).values(unpublished_at=datetime(2016, 12, 1, tzinfo=UTC))
     assert refused(db_session, early)  # without a reason
 
-    services.unpublish(db_session, actor=office, meeting_id=meeting.id, reason="Fel namn")
+    services.unpublish_meeting(db_session, actor=office, meeting_id=meeting.id, reason="Fel namn")
     db_session.flush()
 
     assert refused(

@@ -119,8 +119,8 @@ def test_the_preview_does_not_publish_what_is_undecided_or_changed(browser, db_s
     refused = browser.post(f"{PAGE}/forhandsgranska", data={"sha256": "x"})
     assert "avgör först personnummer i § 5" in refused.words
     assert refused.status_code == 422
-    assert queries.every(db_session) == []
-    assert services.gather(db_session, meeting.id).left
+    assert queries.list_all_versions(db_session) == []
+    assert services.load_masking_review(db_session, meeting.id).left
 
 
 def test_minutes_are_taken_away_with_a_reason(browser, client, minutes):

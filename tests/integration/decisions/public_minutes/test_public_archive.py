@@ -11,10 +11,10 @@ from app.association.register import queries as register
 from app.association.register.domain import Confidentiality, DecisionCited
 from app.association.register.services import decisions_published, mark_case
 from app.decisions.notice_board import queries as notice_board
-from app.decisions.notice_board.services.proving import Look, look
+from app.decisions.notice_board.services.proving import ProbeResult, probe_public_url
 from app.decisions.public_minutes import queries, services
 from app.decisions.public_minutes.domain import Kind
-from app.decisions.public_minutes.routes import minutes_markup
+from app.decisions.public_minutes.routes import render_minutes_html
 from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.documents.sealing import queries as sealing
@@ -123,9 +123,9 @@ def test_an_older_version_keeps_its_address_and_leads_to_the_newer(
     client, db_session, office, published, publish
 ):
     meeting, _ = published("Ring 0910-12 34 50.")
-    key = services.gather(db_session, meeting.id).found[0].key
-    services.undo(db_session, actor=office, meeting_id=meeting.id, key=key)
-    services.decide(
+    key = services.load_masking_review(db_session, meeting.id).found[0].key
+    services.undo_masking_decision(db_session, actor=office, meeting_id=meeting.id, key=key)
+    services.decide_finding(
         db_session,
         actor=office,
         meeting_id=meeting.id,
@@ -149,7 +149,7 @@ def test_rule_gdpr_what_is_no_longer_published_says_since_when_and_shows_nothing
     client, db_session, office, published, clock
 ):
     meeting, _ = published()
-    services.unpublish(db_session, actor=office, meeting_id=meeting.id, reason="Fel namn")
+    services.unpublish_meeting(db_session, actor=office, meeting_id=meeting.id, reason="Fel namn")
 
     for end in ("", "/version/1", "/version/1/protokoll.docx", "/version/1/protokoll.pdf"):
         gone = client.get(PAGE + end)
@@ -272,22 +272,25 @@ def test_the_start_page_and_the_public_menu_lead_to_the_archive(client, publishe
 
 def test_a_notice_leads_to_the_minutes_once_they_are_published(client, db_session, published):
     meeting, _ = published()
-    (notice,) = notice_board.postings_of(db_session, meeting.id)
+    (notice,) = notice_board.list_meeting_postings(db_session, meeting.id)
     address = f"/anslagstavla/{notice.id}"
 
     assert PAGE in {a.get("href") for a in client.get(address).tree.iter("a")}
 
-    services.unpublish(db_session, actor=None, meeting_id=meeting.id, reason="Fel namn")
+    services.unpublish_meeting(db_session, actor=None, meeting_id=meeting.id, reason="Fel namn")
     assert "Läs protokollet" not in client.get(address).words
 
 
 def test_rule_k20_the_watch_sees_a_notice_whose_minutes_are_published(app, db_session, published):
     meeting, _ = published()
-    (notice,) = notice_board.postings_of(db_session, meeting.id)
+    (notice,) = notice_board.list_meeting_postings(db_session, meeting.id)
     db_session.commit()
 
     with answering(app) as server:
-        assert look(f"http://127.0.0.1:{server.server_port}", [notice.id]) is Look.SHOWN
+        assert (
+            probe_public_url(f"http://127.0.0.1:{server.server_port}", [notice.id])
+            is ProbeResult.SHOWN
+        )
 
 
 def test_rule_unl_a_correction_is_told_at_once_and_stands_at_its_paragraph_in_the_next_version(
@@ -298,14 +301,14 @@ def test_rule_unl_a_correction_is_told_at_once_and_stands_at_its_paragraph_in_th
     correct(db_session, office, meeting, 5, was="31 mars 2017", should_be="31 mars 2018")
     correct(db_session, office, meeting, 5, was="Maj Lindell", should_be="Maj Lindel", serial=2)
 
-    (waiting,) = queries.waiting(db_session, date(2017, 1, 1))
+    (waiting,) = queries.list_awaiting_publication(db_session, date(2017, 1, 1))
     assert waiting.published
     told = client.get(PAGE).words
     assert "§ 5 rättades måndag 5 december 2016." in told
     assert "31 mars 2018" not in told
 
     publish(meeting)
-    assert queries.waiting(db_session, date(2017, 1, 1)) == []
+    assert queries.list_awaiting_publication(db_session, date(2017, 1, 1)) == []
     page = client.get(PAGE)
     assert "Rättelse den 5 december 2016 av Maj Lindell, förbundschef" in page.words
     assert "”31 mars 2017” ska vara ”31 mars 2018”. Skäl: Skrivfel" in page.words
@@ -386,6 +389,6 @@ def test_a_bracket_left_open_marks_nothing_and_hides_no_mask(app):
     data = public(*(paragraph(number, rubrik=one) for number, one in headings.items()))
 
     with app.test_request_context():
-        text = minutes_markup(data)
+        text = render_minutes_html(data)
 
     assert set(re.findall(r'"masked">(.*?)</span>', text, re.DOTALL)) == {"[maskat: personnummer]"}

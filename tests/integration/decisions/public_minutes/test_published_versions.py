@@ -48,8 +48,8 @@ def test_a_new_version_that_shows_more_lets_the_earlier_one_stay(
     meeting = minutes("Ring 0910-12 34 50.")
     decide_all(meeting)
     first = publish(meeting)
-    key = services.gather(db_session, meeting.id).found[0].key
-    services.undo(db_session, actor=office, meeting_id=meeting.id, key=key)
+    key = services.load_masking_review(db_session, meeting.id).found[0].key
+    services.undo_masking_decision(db_session, actor=office, meeting_id=meeting.id, key=key)
     decide(db_session, office, meeting, Kind.TELEPHONE, Verdict.STAND, reason="Kansliets växel")
     publish(meeting)
 
@@ -68,7 +68,9 @@ def test_minutes_are_taken_away_with_a_reason_all_versions_at_once(
     meeting = minutes("Ingenting.")
 
     def act(reason):
-        return services.unpublish(db_session, actor=office, meeting_id=meeting.id, reason=reason)
+        return services.unpublish_meeting(
+            db_session, actor=office, meeting_id=meeting.id, reason=reason
+        )
 
     assert refusal(act, "Fel") == ("disclosure.not_published", None)
     made = publish(meeting)
@@ -84,14 +86,14 @@ def test_the_worker_takes_away_what_has_been_published_for_its_time(
     db_session, minutes, publish, clock
 ):
     made = publish(minutes("Ingenting."), unpublish_on=date(2016, 12, 1))
-    services.unpublish_ended(db_session)
+    services.unpublish_expired(db_session)
     assert made.unpublished_at is None
 
     clock.stop("2016-12-01T00:05")
-    services.unpublish_ended(db_session)
+    services.unpublish_expired(db_session)
     ended = made.unpublished_at
     clock.stop("2016-12-02T00:05")
-    services.unpublish_ended(db_session)
+    services.unpublish_expired(db_session)
 
     assert ended is not None
     assert made.unpublished_at == ended
@@ -99,7 +101,7 @@ def test_the_worker_takes_away_what_has_been_published_for_its_time(
 
 
 def test_the_charter_says_how_long_minutes_are_published(db_session, world, minutes):
-    assert services.default_end(db_session) == date(2021, 11, 21)
+    assert services.get_default_unpublish_day(db_session) == date(2021, 11, 21)
 
 
 def test_what_was_published_is_verified_against_the_log(db_session, minutes, publish, decide_all):
@@ -127,7 +129,10 @@ def test_published_versions_are_those_of_the_frozen_minutes(db_session, minutes,
 def test_an_unwritten_meeting_is_not_gathered(db_session, world):
     meeting = written_with(db_session, world, "Ingenting.")
 
-    assert refusal(services.gather, db_session, meeting.id) == ("disclosure.not_attested", None)
+    assert refusal(services.load_masking_review, db_session, meeting.id) == (
+        "disclosure.not_attested",
+        None,
+    )
 
 
 def test_what_was_published_without_a_seal_gets_one(db_session, minutes, publish):

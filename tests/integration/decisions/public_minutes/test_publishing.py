@@ -35,12 +35,15 @@ def test_rule_o5_minutes_are_published_only_when_everybody_has_signed(
 ):
     meeting, _ = cycle.frozen(db_session, world)
 
-    assert refusal(services.gather, db_session, meeting.id) == ("disclosure.not_attested", None)
+    assert refusal(services.load_masking_review, db_session, meeting.id) == (
+        "disclosure.not_attested",
+        None,
+    )
 
 
 def test_rule_gdpr_everything_that_may_be_private_waits_for_a_person(db_session, office, minutes):
     meeting = minutes(TELLING)
-    treatment = services.gather(db_session, meeting.id)
+    treatment = services.load_masking_review(db_session, meeting.id)
 
     assert [(one.kind, one.text) for one in treatment.left] == [
         (Kind.PERSONAL_NUMBER, SECRET),
@@ -60,7 +63,7 @@ def test_rule_gdpr_nothing_is_published_while_anything_is_undecided(
 
     assert refused.value.code == "disclosure.undecided"
     assert "personnummer i § 5, Bakgrund" in str(refused.value.details["left"])
-    assert queries.every(db_session) == []
+    assert queries.list_all_versions(db_session) == []
 
 
 def test_rule_gdpr_what_stands_needs_a_reason(db_session, office, minutes):
@@ -82,7 +85,7 @@ def test_rule_gdpr_what_stands_needs_a_reason(db_session, office, minutes):
     decide(
         db_session, office, meeting, Kind.TELEPHONE, Verdict.STAND, reason="Kansliets eget nummer"
     )
-    assert len(services.gather(db_session, meeting.id).left) == 2
+    assert len(services.load_masking_review(db_session, meeting.id).left) == 2
 
 
 def test_rule_gdpr_what_only_looks_like_a_personnummer_may_be_published_and_is_logged(
@@ -183,7 +186,7 @@ def test_rule_o3_a_paragraph_behind_closed_doors_is_masked_as_a_whole_or_tried(
     db_session, office, minutes, publish
 ):
     meeting = minutes("Ärendet rör en enskild.", doors=True)
-    (finding,) = services.gather(db_session, meeting.id).left
+    (finding,) = services.load_masking_review(db_session, meeting.id).left
     assert finding.grounds == ("Ärendet behandlades inom stängda dörrar.",)
 
     def act(verdict, **words):
@@ -202,7 +205,7 @@ def test_rule_o3_a_mark_in_the_register_asks_and_a_new_one_asks_again(
     db_session, office, minutes, publish
 ):
     meeting = minutes("Ingenting.")
-    number = services.gather(db_session, meeting.id).data["paragrafer"][PLACE]["dnr"]
+    number = services.load_masking_review(db_session, meeting.id).data["paragrafer"][PLACE]["dnr"]
     case = register_queries.get_case_by_number(db_session, number)
 
     def mark(provision):
@@ -214,31 +217,33 @@ def test_rule_o3_a_mark_in_the_register_asks_and_a_new_one_asks_again(
         )
 
     mark(PROVISION)
-    (finding,) = services.gather(db_session, meeting.id).left
+    (finding,) = services.load_masking_review(db_session, meeting.id).left
     assert finding.provision == PROVISION
     assert finding.grounds == (f"Ärendet {number} är sekretessmarkerat i diariet ({PROVISION}).",)
     trial = "Prövat: paragrafen innehåller inget om enskilda."
     decide(db_session, office, meeting, Kind.CONFIDENTIALITY, Verdict.STAND, reason=trial)
-    assert services.gather(db_session, meeting.id).left == []
+    assert services.load_masking_review(db_session, meeting.id).left == []
 
     mark("25 kap. 1 § OSL")
-    (again,) = services.gather(db_session, meeting.id).left
+    (again,) = services.load_masking_review(db_session, meeting.id).left
     assert again.provision == "25 kap. 1 § OSL"
 
 
 def test_what_is_undone_waits_again(db_session, office, minutes, publish, decide_all):
     meeting = minutes(TELLING)
     decide_all(meeting)
-    key = services.gather(db_session, meeting.id).found[0].key
+    key = services.load_masking_review(db_session, meeting.id).found[0].key
 
-    services.undo(db_session, actor=office, meeting_id=meeting.id, key=key)
+    services.undo_masking_decision(db_session, actor=office, meeting_id=meeting.id, key=key)
 
-    assert [one.key for one in services.gather(db_session, meeting.id).left] == [key]
+    assert [one.key for one in services.load_masking_review(db_session, meeting.id).left] == [key]
     assert refusal(publish, meeting) == ("disclosure.undecided", None)
-    again = refusal(services.undo, db_session, actor=office, meeting_id=meeting.id, key=key)
+    again = refusal(
+        services.undo_masking_decision, db_session, actor=office, meeting_id=meeting.id, key=key
+    )
     assert again == ("disclosure.unknown", None)
     unknown = refusal(
-        services.decide,
+        services.decide_finding,
         db_session,
         actor=office,
         meeting_id=meeting.id,
@@ -279,12 +284,12 @@ def test_what_was_not_previewed_is_not_published(db_session, office, minutes):
 
     def act(**values):
         return refusal(
-            services.publish,
+            services.publish_minutes,
             db_session,
             **{
                 "actor": office,
                 "meeting_id": meeting.id,
-                "sha256": services.gather(db_session, meeting.id).sha256,
+                "sha256": services.load_masking_review(db_session, meeting.id).sha256,
                 "unpublish_on": None,
                 **values,
             },

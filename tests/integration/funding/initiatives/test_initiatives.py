@@ -425,10 +425,10 @@ def test_rule_gdpr_an_amount_that_the_minutes_mask_is_not_told_of_the_initiative
     public_minutes.mask_by_hand(
         db_session, **about, place=4, part="", text="600 000", kind=Kind.PERSONAL_DATA
     )
-    for one in public_minutes.gather(db_session, meeting_id).left:
-        public_minutes.decide(db_session, **about, key=one.key, verdict=Verdict.MASK)
-    sha256 = public_minutes.gather(db_session, meeting_id).sha256
-    public_minutes.publish(db_session, **about, sha256=sha256, unpublish_on=None)
+    for one in public_minutes.load_masking_review(db_session, meeting_id).left:
+        public_minutes.decide_finding(db_session, **about, key=one.key, verdict=Verdict.MASK)
+    sha256 = public_minutes.load_masking_review(db_session, meeting_id).sha256
+    public_minutes.publish_minutes(db_session, **about, sha256=sha256, unpublish_on=None)
 
     grants = client.get("/beviljade-insatser")
     for page in (grants, client.get(_leads_to(grants, "Följ insatsen Vägen vidare"))):

@@ -215,5 +215,5 @@ def test_rule_frame_a_preview_counts_money_that_is_back_already_once(story):
     facts = frame_queries.frame_facts(session, application=change, ruling=ruling)
     assert (facts.decided[2020], facts.here) == (140_000 * KR, {2020: -140_000 * KR})
     meeting = create_meeting(session, story.world, held_on=date(2019, 2, 20))
-    lifecycle.call_up(session, story.actor, change.case_id, meeting.id)
+    lifecycle.call_up_matter(session, story.actor, change.case_id, meeting.id)
     assert frame_queries.frame_facts(session).on_agenda == {2020: -140_000 * KR}

@@ -83,7 +83,7 @@ def test_the_meetings_own_page_can_take_it_up(db_session, world, application):
     take_position(db_session, world, application)
     propose(db_session, world, application)
 
-    assert lifecycle.call_up(
+    assert lifecycle.call_up_matter(
         db_session, actor=office(world), meeting_id=meeting.id, case_id=application.case_id
     )
     assert not standing(db_session, application).open

@@ -174,7 +174,7 @@ def test_three_pages_lead_from_an_open_meeting_to_the_posted_notice(
     version = minutes.find_current_version(db_session, meeting.id)
     assert version.data["plats_och_tid"].endswith("14.00")
     assert (len(version.attestations), meeting.state.value) == (3, "posted")
-    postings = notice_queries.postings_about(db_session, meeting.id)
+    postings = notice_queries.list_postings_about(db_session, meeting.id)
     by_members = [row for row in postings if not row.notice_board.digital]
     assert len(by_members) > 1
     assert {row.proof.data["overklagande_sista_dag"] for row in by_members} == {

@@ -93,8 +93,8 @@ def test_a_tabled_one_waits_for_the_next_meeting(office, db_session, world, dire
     decide_at_meeting(db_session, world, office, proposal, ruling_verdict="table")
     assert [one.heading for one in adopting.waiting(db_session)] == ["Årsredovisning 2016"]
     later = make_meetings.create_meeting(db_session, world)
-    assert lifecycle.call_up(db_session, director, proposal.case_id, later.id)
-    assert not lifecycle.call_up(db_session, director, proposal.case_id, later.id)
+    assert lifecycle.call_up_matter(db_session, director, proposal.case_id, later.id)
+    assert not lifecycle.call_up_matter(db_session, director, proposal.case_id, later.id)
     decisions.record_paragraph(db_session, proposal.case_id, ["fastställa"])  # of the earlier day
     make.decide(db_session, proposal, day=later.held_on, body=world.group)
     assert (proposal.state, proposal.meeting_on) == (DocumentState.PROPOSED, later.held_on)

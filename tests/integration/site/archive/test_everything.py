@@ -79,14 +79,14 @@ def decide_per_capsulam(session, world):
         considered=True,
     )
     actor = cycle.office(world)
-    asked = per_capsulam.prepare(session, actor=actor, facts=facts)
-    per_capsulam.send(session, actor=actor, decision_id=asked.id, nobody_recused=True)
+    asked = per_capsulam.create_question(session, actor=actor, facts=facts)
+    per_capsulam.send_question(session, actor=actor, decision_id=asked.id, nobody_recused=True)
     users = {user.person_id: user for user in world.board_users} | {
         world.chair.person_id: world.chair
     }
     for voter in asked.voters:
         user = users[voter.person_id]
-        per_capsulam.answer(
+        per_capsulam.record_answer(
             session,
             actor=actor_for(user),
             decision_id=asked.id,

@@ -32,11 +32,11 @@ def publish(db_session, world, meeting):
         about = {"actor": office, "meeting_id": meeting.id}
         if by_hand:
             public_minutes.mask_by_hand(db_session, **about, **by_hand)
-        treatment = public_minutes.gather(db_session, meeting.id)
+        treatment = public_minutes.load_masking_review(db_session, meeting.id)
         for one in treatment.left:
-            public_minutes.decide(db_session, key=one.key, verdict=Verdict.MASK, **about)
-        sha256 = public_minutes.gather(db_session, meeting.id).sha256
-        public_minutes.publish(db_session, sha256=sha256, unpublish_on=None, **about)
+            public_minutes.decide_finding(db_session, key=one.key, verdict=Verdict.MASK, **about)
+        sha256 = public_minutes.load_masking_review(db_session, meeting.id).sha256
+        public_minutes.publish_minutes(db_session, sha256=sha256, unpublish_on=None, **about)
         db_session.flush()
 
     return do

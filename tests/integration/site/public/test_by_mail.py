@@ -95,11 +95,11 @@ def test_a_notice_put_up_anew_is_told_of_with_its_new_last_day(
     clock.move(hours=1)
     meeting, _ = cycle.attested(db_session, world)
     services.queue_letters(db_session)
-    [posting] = queries.postings_of(db_session, meeting.id)
+    [posting] = queries.list_meeting_postings(db_session, meeting.id)
     about = {"actor": cycle.office(world), "meeting_id": meeting.id, "posting_id": posting.id}
     notice_board.mark_broken(db_session, **about)
     clock.move(days=1)
-    notice_board.post_anew(db_session, posted_on=now.today(), **about)
+    notice_board.repost_notice(db_session, posted_on=now.today(), **about)
     services.queue_letters(db_session)
 
     told = [one.body.partition("Sista dagen")[2] for one in outbox()[-2:]]

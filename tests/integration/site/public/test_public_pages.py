@@ -35,7 +35,7 @@ def plain(text):
 
 
 def notice_of(session, meeting):
-    return f"/anslagstavla/{notice_board.postings_of(session, meeting.id)[0].id}"
+    return f"/anslagstavla/{notice_board.list_meeting_postings(session, meeting.id)[0].id}"
 
 
 def decision_address(granted):
@@ -88,7 +88,7 @@ def test_rule_k20_the_decision_tells_what_it_says_and_how_it_is_appealed(
     publish()
     assert "sista dag är inte bestämd" in client.get(decision_address(granted)).words
     cycle.post_at_members(db_session, world, meeting)
-    last_day = notice_board.public_appeal_periods(db_session, [meeting.id])[0].period.last_day
+    last_day = notice_board.list_public_appeal_periods(db_session, [meeting.id])[0].period.last_day
 
     page = client.get(decision_address(granted))
 
@@ -195,7 +195,7 @@ def test_what_was_taken_away_is_gone_from_every_list_and_says_so_itself(
     client, db_session, world, granted, meeting, publish
 ):
     publish()
-    public_minutes.unpublish(
+    public_minutes.unpublish_meeting(
         db_session, actor=cycle.office(world), meeting_id=meeting.id, reason="Fel uppgifter."
     )
     db_session.flush()

@@ -19,7 +19,7 @@ from app.association.accounts.models import User
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality
 from app.decisions.public_minutes import services as public_minutes
-from app.decisions.public_minutes.domain import mark_of
+from app.decisions.public_minutes.domain import hash_finding_key
 from app.funding.calls import services as calls
 from app.funding.figures.domain.secrecy import UNNAMED
 from app.funding.initiatives.models import Initiative
@@ -115,9 +115,9 @@ def test_no_public_page_or_document_names_a_marked_initiative(demonstrated):
     # Other minutes only name it in a table, and publishing them again asks about that.
     with demonstrated.app_context():
         meeting = db.session().scalar(select(Meeting).filter_by(held_on=date(2018, 7, 13)))
-        findings = public_minutes.gather(db.session(), meeting.id).left
+        findings = public_minutes.load_masking_review(db.session(), meeting.id).left
     assert [finding.text for finding in findings] == [NAME]
-    review, key = "/sammantraden/2018-07-13/publicering", mark_of(findings[0].key)
+    review, key = "/sammantraden/2018-07-13/publicering", hash_finding_key(findings[0].key)
     assert submit(office, review, f"{review}/fynd/{key}", verdict="mask").status_code == 303
     assert submit(office, f"{review}/forhandsgranska").status_code == 303
     minutes = visitor.get("/protokoll/2018/2018-07-13")

@@ -176,7 +176,7 @@ def test_a_refusal_is_decided_in_word_and_appealed_to_kammarratten(
 
     office.post(f"{page}/beslut", data=form | {"ground": "Delegationsordningen 2.4"})
 
-    (decision,) = delegated.unreported(db_session)
+    (decision,) = delegated.list_unreported(db_session)
     assert (decision.case_id, decision.clauses) == (request.case_id, ["avslå begäran"])
     (content,) = list_attached(outbox()[-1])
     refused = ("svarade den 15 februari 2017", f"lämnas inte ut: {record.number}.")
@@ -222,7 +222,7 @@ def test_the_decision_can_be_a_signed_paragraph(office, db_session, world, direc
 
     context = db_session.scalars(select(FileVersion.data).order_by(-FileVersion.id)).first()
     assert (context["beslutsfattare"], context["att"]) == ("Styrelsen", ["avslå begäran"])
-    assert (request.decided_on, delegated.unreported(db_session)) == (meeting.held_on, [])
+    assert (request.decided_on, delegated.list_unreported(db_session)) == (meeting.held_on, [])
 
 
 def test_a_withdrawn_request_is_closed(office, ask, as_user, world):

@@ -8,15 +8,15 @@ from typing import Any
 
 import pytest
 
-from app.decisions.assignments.documents import list_context
+from app.decisions.assignments.documents import build_list_context
 from app.decisions.assignments.domain import (
     READ_COMMISSION,
     REPORT_COMMISSION,
     SEE_COMMISSIONS,
     CommissionRow,
     CommissionState,
-    commission_clause,
-    task_words,
+    format_commission_clause,
+    normalize_task,
 )
 from app.documents.kinds import UPPDRAGSLISTA
 from app.kernel.core import clock
@@ -60,15 +60,15 @@ def row(**values: Any) -> CommissionRow:
     ],
 )
 def test_what_is_to_be_done_is_part_of_a_sentence(what, words):
-    assert task_words(what) == words
+    assert normalize_task(what) == words
 
 
 def test_the_clause_says_to_whom_what_and_by_when():
-    clause = commission_clause("förbundschefen", "ta fram en plan", date(2017, 5, 31))
+    clause = format_commission_clause("förbundschefen", "ta fram en plan", date(2017, 5, 31))
     assert clause == (
         "uppdra till förbundschefen att ta fram en plan och återrapportera senast den 31 maj 2017"
     )
-    assert commission_clause("kansliet", "ringa", None) == "uppdra till kansliet att ringa"
+    assert format_commission_clause("kansliet", "ringa", None) == "uppdra till kansliet att ringa"
 
 
 @pytest.mark.parametrize(
@@ -148,22 +148,27 @@ HEAD = SimpleNamespace(
     ],
 )
 def test_the_list_begins_with_how_many_are_left(rows, words):
-    found = list_context(rows, HEAD, body="Styrelsen", today=TODAY)
+    found = build_list_context(rows, HEAD, body="Styrelsen", today=TODAY)
     assert found["inledning"] == words
 
 
 def test_the_list_holds_what_is_left_and_what_was_reported_but_not_what_waits():
     done = row(reported_on=date(2017, 5, 2), report="Klart.", due_on=None)
-    found: Any = list_context([row(), row(stands=False), done], HEAD, body="Styrelsen", today=TODAY)
+    found: Any = build_list_context(
+        [row(), row(stands=False), done], HEAD, body="Styrelsen", today=TODAY
+    )
     assert [one["uppdrag"] for one in found["oppna"]] == ["Ta fram en plan"]
     assert found["oppna"][0]["senast"] == "2017-05-31"
     [reported] = found["redovisade"]
     assert (reported["redovisat"], reported["redovisning"]) == ("2017-05-02", "Klart.")
-    assert list_context([row(due_on=None)], HEAD, body="x", today=TODAY)["oppna"][0]["senast"] == ""
-    empty = list_context([], HEAD, body="x", today=TODAY)
+    assert (
+        build_list_context([row(due_on=None)], HEAD, body="x", today=TODAY)["oppna"][0]["senast"]
+        == ""
+    )
+    empty = build_list_context([], HEAD, body="x", today=TODAY)
     assert UPPDRAGSLISTA.properties(empty, clock.now()).identifier == "2017-06-12"
 
 
 def test_the_clause_is_generated_from_the_commission():
     commission = row(to_words="LSG", what="boka lokal", due_on=date(2017, 5, 1))
-    assert commission.clause == commission_clause("LSG", "boka lokal", date(2017, 5, 1))
+    assert commission.clause == format_commission_clause("LSG", "boka lokal", date(2017, 5, 1))

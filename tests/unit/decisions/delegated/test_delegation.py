@@ -9,9 +9,9 @@ import pytest
 from app.decisions.delegated.domain import (
     DecisionFacts,
     DecisionKind,
+    build_counter_name,
     check_decision,
-    label,
-    series,
+    format_label,
 )
 from app.kernel.core.errors import DomainError
 
@@ -54,8 +54,8 @@ def test_a_whole_decision_is_let_through():
 
 
 def test_rule_f17_k16_each_kind_and_year_has_its_own_series():
-    names = {series(kind, year) for kind in DecisionKind for year in (2016, 2017)}
+    names = {build_counter_name(kind, year) for kind in DecisionKind for year in (2016, 2017)}
 
     assert len(names) == 4
-    assert label(DecisionKind.DELEGATED, 3, 2017) == "Delegationsbeslut 3/2017"
-    assert label(DecisionKind.URGENT, 1, 2017) == "Ordförandebeslut 1/2017"
+    assert format_label(DecisionKind.DELEGATED, 3, 2017) == "Delegationsbeslut 3/2017"
+    assert format_label(DecisionKind.URGENT, 1, 2017) == "Ordförandebeslut 1/2017"

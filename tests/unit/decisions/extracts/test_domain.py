@@ -9,22 +9,22 @@ import pytest
 from app.decisions.extracts.domain import (
     MARKS,
     WAITING,
-    Decided,
-    Known,
+    Contact,
+    DecidedParagraph,
+    DeliveryMethod,
+    DeliveryState,
     Sent,
-    State,
     Suggestion,
-    Way,
+    derive_state,
     is_applicant,
-    state_of,
-    suggest,
+    suggest_delivery,
 )
 from app.decisions.extracts.notifications import render_extract_email
 
 KNOWN = [
-    Known("Åsa Öberg", "Norrsele kommun", "asa@norrsele.example"),
-    Known("Per Ek", "Norrsele kommun", "per@norrsele.example"),
-    Known("Lyftet", "Vuxenskolan Älvby", "lyftet@alvby.example"),
+    Contact("Åsa Öberg", "Norrsele kommun", "asa@norrsele.example"),
+    Contact("Per Ek", "Norrsele kommun", "per@norrsele.example"),
+    Contact("Lyftet", "Vuxenskolan Älvby", "lyftet@alvby.example"),
 ]
 NOON = datetime(2016, 11, 21, 12, tzinfo=UTC)
 
@@ -42,19 +42,19 @@ NOON = datetime(2016, 11, 21, 12, tzinfo=UTC)
     ],
 )
 def test_the_register_suggests_an_address_where_names_agree(line, address, others) -> None:
-    found = suggest(line, KNOWN)
+    found = suggest_delivery(line, KNOWN)
 
-    assert (found.way, found.address, found.others) == (Way.MAIL, address, others)
+    assert (found.way, found.address, found.others) == (DeliveryMethod.MAIL, address, others)
 
 
 def test_what_is_put_in_the_own_file_is_suggested_not_to_be_sent() -> None:
-    assert suggest("Akten.", KNOWN) == Suggestion(
-        Way.NOT_NEEDED, note="Utdraget finns i ärendets akt."
+    assert suggest_delivery("Akten.", KNOWN) == Suggestion(
+        DeliveryMethod.NOT_NEEDED, note="Utdraget finns i ärendets akt."
     )
 
 
 def test_a_suggestion_says_whose_address_it_is() -> None:
-    assert suggest("Per Ek", KNOWN).note == "Per Ek, Norrsele kommun"
+    assert suggest_delivery("Per Ek", KNOWN).note == "Per Ek, Norrsele kommun"
 
 
 @pytest.mark.parametrize(
@@ -73,29 +73,39 @@ def test_a_line_means_the_applicant_by_the_word_or_the_name(line, organisation, 
 @pytest.mark.parametrize(
     ("sent", "expected"),
     [
-        (None, State.OPEN),
-        (Sent(Way.MAIL), State.QUEUED),
-        (Sent(Way.MAIL, last_error="450"), State.RETRYING),
-        (Sent(Way.MAIL, failed_at=NOON, last_error="550"), State.FAILED),
-        (Sent(Way.MAIL, sent_at=NOON), State.SENT),
-        (Sent(Way.LETTER), State.PRINTED),
-        (Sent(Way.LETTER, posted_on=date(2016, 11, 21)), State.POSTED),
+        (None, DeliveryState.OPEN),
+        (Sent(DeliveryMethod.MAIL), DeliveryState.QUEUED),
+        (Sent(DeliveryMethod.MAIL, last_error="450"), DeliveryState.RETRYING),
+        (Sent(DeliveryMethod.MAIL, failed_at=NOON, last_error="550"), DeliveryState.FAILED),
+        (Sent(DeliveryMethod.MAIL, sent_at=NOON), DeliveryState.SENT),
+        (Sent(DeliveryMethod.LETTER), DeliveryState.PRINTED),
+        (Sent(DeliveryMethod.LETTER, posted_on=date(2016, 11, 21)), DeliveryState.POSTED),
     ],
 )
 def test_how_far_it_has_come_follows_from_what_is_known(sent, expected) -> None:
-    assert state_of(sent) is expected
+    assert derive_state(sent) is expected
 
 
 def test_what_is_not_needed_or_comes_by_a_decision_letter_is_not_waited_for() -> None:
-    assert state_of(None, not_needed="Har fått det.") is State.NOT_NEEDED
-    assert state_of(None, by_letter=True) is State.DECISION_LETTER
-    assert state_of(Sent(Way.MAIL), by_letter=True) is State.QUEUED
-    assert {State.NOT_NEEDED, State.DECISION_LETTER, State.SENT, State.POSTED}.isdisjoint(WAITING)
-    by_mail = {State.QUEUED, State.RETRYING, State.SENT, State.FAILED}  # marked by the letter
-    assert set(MARKS) == set(State) - by_mail
+    assert derive_state(None, not_needed="Har fått det.") is DeliveryState.NOT_NEEDED
+    assert derive_state(None, by_letter=True) is DeliveryState.DECISION_LETTER
+    assert derive_state(Sent(DeliveryMethod.MAIL), by_letter=True) is DeliveryState.QUEUED
+    assert {
+        DeliveryState.NOT_NEEDED,
+        DeliveryState.DECISION_LETTER,
+        DeliveryState.SENT,
+        DeliveryState.POSTED,
+    }.isdisjoint(WAITING)
+    by_mail = {
+        DeliveryState.QUEUED,
+        DeliveryState.RETRYING,
+        DeliveryState.SENT,
+        DeliveryState.FAILED,
+    }  # marked by the letter
+    assert set(MARKS) == set(DeliveryState) - by_mail
 
 
-def written(*paragraphs: Decided, contact: str = "0950-123 45", body: str = "Styrelsen"):
+def written(*paragraphs: DecidedParagraph, contact: str = "0950-123 45", body: str = "Styrelsen"):
     return render_extract_email(
         paragraphs,
         association="Samordningsförbundet Älvbygden",
@@ -111,9 +121,11 @@ def written(*paragraphs: Decided, contact: str = "0950-123 45", body: str = "Sty
 
 def test_the_mail_tells_what_was_decided_in_which_paragraph() -> None:
     made = written(
-        Decided("§ 5", "Val", "Samordningsförbundet beslutar", ("välja Åsa Öberg",)),
-        Decided("§ 6", "Budget", "Samordningsförbundet beslutar", ("anta budgeten", "återkomma")),
-        Decided("§ 7", "Information", "", ()),
+        DecidedParagraph("§ 5", "Val", "Samordningsförbundet beslutar", ("välja Åsa Öberg",)),
+        DecidedParagraph(
+            "§ 6", "Budget", "Samordningsförbundet beslutar", ("anta budgeten", "återkomma")
+        ),
+        DecidedParagraph("§ 7", "Information", "", ()),
     )
 
     assert made.heading == "Protokollsutdrag §§ 5–6, sammanträdet den 18 november 2016"
@@ -128,11 +140,13 @@ def test_the_mail_tells_what_was_decided_in_which_paragraph() -> None:
 
 
 def test_the_mail_about_a_paragraph_without_a_decision_does_not_tell_how_to_appeal() -> None:
-    assert "överklagar" not in written(Decided("§ 7", "Information", "", ())).body
+    assert "överklagar" not in written(DecidedParagraph("§ 7", "Information", "", ())).body
 
 
 def test_rule_a5_the_mail_about_any_decision_tells_how_to_appeal() -> None:
-    made = written(Decided("§ 5", "Ansökan", "Förbundet beslutar", ("inte bevilja",)), contact="")
+    made = written(
+        DecidedParagraph("§ 5", "Ansökan", "Förbundet beslutar", ("inte bevilja",)), contact=""
+    )
 
     assert "Så överklagar du\nSkriv till förvaltningsrätten." in made.body
     assert "\n\n\n" not in made.body

@@ -54,7 +54,7 @@ from app.kernel.core.days import is_day_off
 def test_k20_the_appeal_period_ends_on_a_working_day(
     posted_on: str, last_day: str, why: str
 ) -> None:
-    days = domain.period(date.fromisoformat(posted_on))
+    days = domain.compute_period(date.fromisoformat(posted_on))
 
     assert days.last_day == date.fromisoformat(last_day), why
     assert days.take_down_on == days.last_day + timedelta(days=1)
@@ -70,9 +70,9 @@ def test_k20_the_appeal_period_ends_on_a_working_day(
     ],
 )
 def test_k20_a_notice_is_taken_down_by_hand_on_a_working_day(posted_on: str, by_hand: str) -> None:
-    days = domain.period(date.fromisoformat(posted_on))
+    days = domain.compute_period(date.fromisoformat(posted_on))
     assert days.take_down_on == days.last_day + timedelta(days=1)
-    assert domain.by_hand_on(days.take_down_on) == date.fromisoformat(by_hand)
+    assert domain.compute_manual_take_down_day(days.take_down_on) == date.fromisoformat(by_hand)
 
 
 def test_k20_the_eves_are_holidays_by_the_act_of_1930() -> None:
@@ -92,17 +92,19 @@ def test_k20_no_posting_day_of_four_years_ends_too_early_or_on_a_day_off() -> No
 
 
 def test_k19_the_notice_is_due_on_the_second_day_after_attestation() -> None:
-    assert domain.post_by(date(2016, 11, 28)) == date(2016, 11, 30)
-    assert domain.post_by(date(2024, 2, 28)) == date(2024, 3, 1)
+    assert domain.compute_posting_deadline(date(2016, 11, 28)) == date(2016, 11, 30)
+    assert domain.compute_posting_deadline(date(2024, 2, 28)) == date(2024, 3, 1)
 
 
 def test_k19_a_notice_is_never_due_on_a_day_off() -> None:
-    assert domain.post_by(date(2026, 12, 18)) == date(2026, 12, 21)  # a Friday
-    assert domain.post_by(date(2026, 12, 22)) == date(2026, 12, 28)  # julafton and the days after
+    assert domain.compute_posting_deadline(date(2026, 12, 18)) == date(2026, 12, 21)  # a Friday
+    assert domain.compute_posting_deadline(date(2026, 12, 22)) == date(
+        2026, 12, 28
+    )  # julafton and the days after
 
 
 def test_a_notice_is_taken_down_at_swedish_midnight() -> None:
-    winter, summer = domain.midnight(date(2016, 12, 21)), domain.midnight(date(2017, 6, 27))
+    winter, summer = domain.start_of_day(date(2016, 12, 21)), domain.start_of_day(date(2017, 6, 27))
 
     assert winter == datetime(2016, 12, 20, 23, tzinfo=UTC)
     assert summer == datetime(2017, 6, 26, 22, tzinfo=UTC)
@@ -142,15 +144,15 @@ def test_k20_a_time_longer_than_tolerated_when_nobody_saw_the_notice_is_found(
         "tolerance": TOLERANCE,
     }
 
-    found = domain.unseen(spans, **limits)
+    found = domain.find_display_gaps(spans, **limits)
 
     wanted = [domain.Pause(*(NOON + timedelta(hours=h) for h in expected))] if expected else []
     assert list(found) == wanted
-    assert domain.unseen(spans, found, **limits) == ()
+    assert domain.find_display_gaps(spans, found, **limits) == ()
 
 
 def test_k20_the_hour_of_summer_time_is_no_pause() -> None:
-    before, after = domain.midnight(date(2017, 3, 26)), domain.midnight(date(2017, 3, 27))
+    before, after = domain.start_of_day(date(2017, 3, 26)), domain.start_of_day(date(2017, 3, 27))
 
     assert after - before == timedelta(hours=23)
 
@@ -158,7 +160,7 @@ def test_k20_the_hour_of_summer_time_is_no_pause() -> None:
 def test_k20_a_notice_that_was_seen_all_the_time_was_shown_every_day() -> None:
     until = NOON + timedelta(hours=48)
 
-    found = domain.shown(hours((-5, 20), (21, 48)), posted_at=NOON, until=until)
+    found = domain.compute_display_record(hours((-5, 20), (21, 48)), posted_at=NOON, until=until)
 
     assert (found.days, found.days_seen) == (3, 3)
     assert found.longest == timedelta(hours=1)
@@ -171,9 +173,9 @@ def test_k20_a_notice_that_was_seen_all_the_time_was_shown_every_day() -> None:
 def test_k20_days_and_pauses_in_which_nobody_saw_the_notice_are_told() -> None:
     until = NOON + timedelta(hours=72)
 
-    found = domain.shown(hours((1, 2), (60, 61)), posted_at=NOON, until=until)
-    never = domain.shown([], posted_at=NOON, until=until)
-    nothing = domain.shown([], posted_at=NOON, until=NOON)
+    found = domain.compute_display_record(hours((1, 2), (60, 61)), posted_at=NOON, until=until)
+    never = domain.compute_display_record([], posted_at=NOON, until=until)
+    nothing = domain.compute_display_record([], posted_at=NOON, until=NOON)
 
     assert (found.days, found.days_seen) == (4, 2)
     assert [one.length for one in found.pauses] == [
@@ -188,7 +190,7 @@ def test_k20_days_and_pauses_in_which_nobody_saw_the_notice_are_told() -> None:
 def test_k20_a_pause_between_two_looks_counts_even_inside_a_span() -> None:
     seen = [Span(NOON, NOON + timedelta(hours=5), timedelta(minutes=4))]
 
-    found = domain.shown(seen, posted_at=NOON, until=NOON + timedelta(hours=5))
+    found = domain.compute_display_record(seen, posted_at=NOON, until=NOON + timedelta(hours=5))
 
     assert found.sentence == "Visad 1 dag av 1, längsta uppehåll 4 minuter."
 
@@ -205,4 +207,4 @@ def test_k20_a_pause_between_two_looks_counts_even_inside_a_span() -> None:
     ],
 )
 def test_a_length_of_time_is_written_in_words(length: timedelta, words: str) -> None:
-    assert domain.duration(length) == words
+    assert domain.format_duration(length) == words

@@ -14,15 +14,15 @@ from app.decisions.per_capsulam.domain import (
     MatterAnswer,
     PcEvent,
     PcState,
-    carried,
+    build_counter_name,
     check_question,
-    event_after,
-    frozen_text,
-    hash_of,
-    label,
+    derive_event,
+    describe_votes,
+    format_label,
+    hash_question,
+    is_carried,
     per_capsulam_machine,
-    series,
-    votes_words,
+    serialize_question,
 )
 from app.kernel.core.errors import DomainError
 
@@ -93,13 +93,13 @@ def test_rule_pc_the_safer_ways_are_thought_of_first(heading, reason, considered
 @pytest.mark.parametrize("form", [FormAnswer.NO, FormAnswer.RECUSED])
 def test_rule_pc_one_no_to_the_form_stops_it(form):
     answers = [Answer(FormAnswer.YES, YES), Answer(form, None)]
-    assert event_after(answers, 5) is PcEvent.STOP
+    assert derive_event(answers, 5) is PcEvent.STOP
 
 
 def test_rule_pc_the_last_answer_decides_and_no_earlier_one_does():
     answers = [Answer(FormAnswer.YES, YES)] * 4
-    assert event_after(answers, 5) is None
-    assert event_after([*answers, Answer(FormAnswer.YES, NO)], 5) is PcEvent.DECIDE
+    assert derive_event(answers, 5) is None
+    assert derive_event([*answers, Answer(FormAnswer.YES, NO)], 5) is PcEvent.DECIDE
 
 
 @pytest.mark.parametrize(
@@ -114,19 +114,19 @@ def test_rule_pc_the_last_answer_decides_and_no_earlier_one_does():
 def test_rule_f14_a_majority_carries_and_the_chair_breaks_a_tie(leader, others, won, words):
     answers = [Answer(FormAnswer.YES, leader, leads=True)]
     answers += [Answer(FormAnswer.YES, vote) for vote in others]
-    assert carried(answers) is won
-    assert votes_words(answers) == words
+    assert is_carried(answers) is won
+    assert describe_votes(answers) == words
 
 
 def test_the_same_question_has_the_same_hash_and_another_paper_gives_another():
     question = {"heading": "Kurs", "clauses": ("bevilja",), "papers": (("Ansökan", "a" * 64),)}
-    same = hash_of(frozen_text(**question))
-    other = hash_of(frozen_text(**question | {"papers": (("Ansökan", "b" * 64),)}))
-    assert same == hash_of(frozen_text(**dict(reversed(question.items()))))
+    same = hash_question(serialize_question(**question))
+    other = hash_question(serialize_question(**question | {"papers": (("Ansökan", "b" * 64),)}))
+    assert same == hash_question(serialize_question(**dict(reversed(question.items()))))
     assert same != other
     assert len(same) == 64
 
 
 def test_a_decision_is_called_by_number_and_year():
-    assert label(2, 2017) == "Per capsulam 2/2017"
-    assert series(2017) == "per_capsulam:2017"
+    assert format_label(2, 2017) == "Per capsulam 2/2017"
+    assert build_counter_name(2017) == "per_capsulam:2017"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from app.decisions.public_minutes.domain import public_data
+from app.decisions.public_minutes.domain import build_public_snapshot
 
 
 def paragraph(number: int = 57, **values: Any) -> dict[str, Any]:
@@ -73,7 +73,7 @@ def frozen(*paragraphs: dict[str, Any], **values: Any) -> dict[str, Any]:
 def public(*paragraphs: dict[str, Any], **values: Any) -> dict[str, Any]:
     """Return what may be shown of such minutes."""
     signed = [("Bo Almqvist", "ordförande", "", "2016-11-28")]
-    return public_data(frozen(*paragraphs, **values), signed=signed)
+    return build_public_snapshot(frozen(*paragraphs, **values), signed=signed)
 
 
 def background(text: str) -> dict[str, Any]:

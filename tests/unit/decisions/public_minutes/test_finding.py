@@ -7,7 +7,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from app.decisions.public_minutes.domain import Kind
-from app.decisions.public_minutes.domain.masking import findings, numbers_left, spans
+from app.decisions.public_minutes.domain.masking import (
+    find_sensitive_spans,
+    list_findings,
+    list_remaining_personal_numbers,
+)
 from app.kernel.text.sensitive import find_personal_numbers, is_luhn_valid, personal_number_spans
 from tests.unit.decisions.public_minutes.data import background, paragraph, public
 
@@ -53,7 +57,7 @@ def test_rule_gdpr_what_looks_like_a_personnummer_is_found(number):
     ((start, end),) = personal_number_spans(text)
 
     assert text[start:end] == number
-    assert [kind for kind, _ in spans(text)] == [Kind.PERSONAL_NUMBER]
+    assert [kind for kind, _ in find_sensitive_spans(text)] == [Kind.PERSONAL_NUMBER]
 
 
 @pytest.mark.parametrize(
@@ -88,7 +92,7 @@ def test_rule_gdpr_what_looks_like_a_personnummer_is_found(number):
     ],
 )
 def test_rule_gdpr_other_numbers_are_let_alone(text):
-    assert spans(text) == []
+    assert find_sensitive_spans(text) == []
 
 
 @pytest.mark.parametrize(
@@ -109,7 +113,7 @@ def test_rule_gdpr_other_numbers_are_let_alone(text):
 )
 def test_swedish_telephone_numbers_are_found_however_they_are_written(number):
     text = f"Ring {number}, helst före lunch."
-    ((kind, (start, end)),) = spans(text)
+    ((kind, (start, end)),) = find_sensitive_spans(text)
 
     assert (kind, text[start:end]) == (Kind.TELEPHONE, number)
 
@@ -118,13 +122,13 @@ def test_swedish_telephone_numbers_are_found_however_they_are_written(number):
     "text", ["0910", "070-12 34", "+46 70 12", "000-123 45 67", "070123456789"]
 )
 def test_what_is_too_short_or_too_long_is_no_telephone_number(text):
-    assert spans(text) == []
+    assert find_sensitive_spans(text) == []
 
 
 def test_an_address_for_mail_is_found_and_nothing_twice():
     text = "Skriv till 8112289874@post.example eller anna.b-c+x@ex-empel.example."
 
-    assert [(kind, text[slice(*span)]) for kind, span in spans(text)] == [
+    assert [(kind, text[slice(*span)]) for kind, span in find_sensitive_spans(text)] == [
         (Kind.PERSONAL_NUMBER, "8112289874"),
         (Kind.EMAIL, "anna.b-c+x@ex-empel.example"),
     ]
@@ -160,14 +164,14 @@ def test_rule_gdpr_no_personnummer_hides_in_any_text(number, sign, before, after
 @given(st.text(max_size=200))
 def test_spans_lie_in_the_text_in_order_and_never_overlap(text):
     at = 0
-    for _, (start, end) in spans(text):
+    for _, (start, end) in find_sensitive_spans(text):
         assert at <= start < end <= len(text)
         at = end
 
 
 def test_a_finding_shows_the_office_where_it_stands():
     data = public(background("Anna Persson, 811228-9874, har sökt."))
-    (finding,) = findings(data)
+    (finding,) = list_findings(data)
 
     assert finding.where == "§ 57, Bakgrund"
     assert (finding.before, finding.text, finding.after) == (
@@ -175,7 +179,7 @@ def test_a_finding_shows_the_office_where_it_stands():
         "811228-9874",
         ", har sökt.",
     )
-    assert numbers_left(data) == ["§ 57, Bakgrund"]
+    assert list_remaining_personal_numbers(data) == ["§ 57, Bakgrund"]
 
 
 def test_findings_come_in_the_order_of_the_minutes_a_secret_paragraph_before_its_own():
@@ -185,7 +189,7 @@ def test_findings_come_in_the_order_of_the_minutes_a_secret_paragraph_before_its
         plats_och_tid="Kommunhuset, telefon 0910-12 34 50",
     )
 
-    assert [(one.kind, one.where) for one in findings(data)] == [
+    assert [(one.kind, one.where) for one in list_findings(data)] == [
         (Kind.TELEPHONE, "Första sidan, Plats och tid"),
         (Kind.CONFIDENTIALITY, "§ 57"),
         (Kind.TELEPHONE, "§ 57, Bakgrund"),
@@ -210,7 +214,7 @@ def test_findings_come_in_the_order_of_the_minutes_a_secret_paragraph_before_its
     ],
 )
 def test_rule_o3_a_paragraph_that_speaks_of_secrecy_is_found(values, ground):
-    (finding,) = findings(public(paragraph(**values)))
+    (finding,) = list_findings(public(paragraph(**values)))
 
     assert finding.kind is Kind.CONFIDENTIALITY
     assert finding.passage.whole
@@ -221,9 +225,9 @@ def test_rule_o3_a_mark_in_the_register_is_found_by_the_case_of_the_paragraph():
     data = public(paragraph(57), paragraph(58, dnr=""), paragraph(59, dnr="2016/0045"))
     marks = {"2016/0044": ["26 kap. 1 § OSL", "21 kap. 7 § OSL"], "2016/0001": ["38 kap. OSL"]}
 
-    front, case = findings(data, marks)
+    front, case = list_findings(data, marks)
 
     assert (front.where, front.provision) == ("Första sidan", "38 kap. OSL")
     assert (case.where, case.provision) == ("§ 57", "26 kap. 1 § OSL")
     assert "(26 kap. 1 § OSL; 21 kap. 7 § OSL)" in case.grounds[0]
-    assert findings(data, {"2016/0044": ["annat"]})[0].key != case.key
+    assert list_findings(data, {"2016/0044": ["annat"]})[0].key != case.key

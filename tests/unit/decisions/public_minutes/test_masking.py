@@ -15,32 +15,32 @@ from app.decisions.public_minutes.domain import (
     Passage,
     SecrecyFinding,
     Verdict,
-    anchor,
-    explanation,
-    highlighted,
-    last_day_default,
-    mark_of,
-    mask_word,
-    plain,
-    signed_sentence,
-    texts,
-    where,
+    build_anchor,
+    build_search_text,
+    compute_unpublish_day,
+    describe_path,
+    describe_signature,
+    explain_mask,
+    format_mask,
+    hash_finding_key,
+    highlight_matches,
+    iter_texts,
 )
 from app.decisions.public_minutes.domain.masking import (
+    apply_masks,
+    check_no_leak,
     check_provision,
     check_publishable,
     check_verdict,
-    check_words,
-    findings,
+    find_occurrences,
+    find_sensitive_spans,
     hides_more,
-    in_force,
-    masked,
-    numbers_left,
-    occurrences,
-    reasons_for_masks,
+    list_findings,
+    list_mask_explanations,
+    list_remaining_personal_numbers,
+    list_undecided,
+    map_decisions_in_force,
     snapshot_sha256,
-    spans,
-    undecided,
 )
 from app.documents.word import parse_prose
 from app.documents.word.prose import cell_text, parse_table, split_spans
@@ -58,7 +58,7 @@ def mask(start, end, kind=Kind.TELEPHONE, path=TEXT, provision=""):
 
 
 def held(*decisions):
-    return in_force(decisions)
+    return map_decisions_in_force(decisions)
 
 
 def code(act, *args, **values):
@@ -85,7 +85,7 @@ def test_rule_gdpr_signatures_addresses_and_figures_are_left_out_of_what_is_show
 
 
 def test_whoever_signed_a_part_of_the_minutes_is_told_with_it():
-    told = signed_sentence("Eva Öberg", "ordförande", "§§ 57–63", "2016-11-28")
+    told = describe_signature("Eva Öberg", "ordförande", "§§ 57–63", "2016-11-28")
 
     assert told == "Justerat av Eva Öberg, ordförande (§§ 57–63), den 28 november 2016."
 
@@ -101,10 +101,10 @@ def test_words_keep_their_look_beside_what_is_masked():
     blocks = parse_prose(f"{text}\nNamn | Tel\nBo | 070-123 45 67", marked=True)
     data = public(paragraph(bakgrund=blocks))
     decisions = [
-        Decision(one.key, one.kind, Verdict.MASK, one.passage, "") for one in findings(data)
+        Decision(one.key, one.kind, Verdict.MASK, one.passage, "") for one in list_findings(data)
     ]
 
-    line, table = masked(data, held(*decisions))["paragrafer"][0]["bakgrund"]
+    line, table = apply_masks(data, held(*decisions))["paragrafer"][0]["bakgrund"]
 
     assert [one for one in split_spans(line["stycke"], line["utseende"]) if one[1:] != PLAIN] == [
         ("[maskat: telefonnummer]", True, False, ""),
@@ -118,7 +118,7 @@ def test_words_keep_their_look_beside_what_is_masked():
 def test_a_mask_takes_the_look_of_the_words_that_it_hides():
     data = public(paragraph(bakgrund=parse_prose("Ring 070-**123 45** 67 _nu_", marked=True)))
 
-    [block] = masked(data, held(mask(5, 18)))["paragrafer"][0]["bakgrund"]
+    [block] = apply_masks(data, held(mask(5, 18)))["paragrafer"][0]["bakgrund"]
 
     shown = [
         (one.text, one.bold, one.italic) for one in split_spans(block["stycke"], block["utseende"])
@@ -136,13 +136,13 @@ def test_what_the_address_of_a_link_tells_is_found_and_the_search_has_only_words
     text = "[Anna](mailto:anna@x.se)"
     data = public(paragraph(bakgrund=parse_prose(text, marked=True)))
 
-    [found] = findings(data)
+    [found] = list_findings(data)
     decision = Decision(found.key, found.kind, Verdict.MASK, found.passage, "")
-    made = masked(data, held(decision))["paragrafer"][0]
+    made = apply_masks(data, held(decision))["paragrafer"][0]
 
     [block] = made["bakgrund"]
     assert [*split_spans(block["stycke"], block["utseende"])] == [("Anna", *PLAIN)]
-    assert "x.se" not in plain(data["paragrafer"][0])
+    assert "x.se" not in build_search_text(data["paragrafer"][0])
 
 
 def test_rule_gdpr_a_link_goes_with_its_masked_words():
@@ -150,13 +150,13 @@ def test_rule_gdpr_a_link_goes_with_its_masked_words():
         paragraph(bakgrund=parse_prose("[Brevet](https://x.se/stina-ek) kom", marked=True))
     )
 
-    assert "stina-ek" not in str(masked(data, held(mask(0, 6, Kind.PERSONAL_DATA))))
+    assert "stina-ek" not in str(apply_masks(data, held(mask(0, 6, Kind.PERSONAL_DATA))))
 
 
 def test_a_passage_becomes_why_it_was_masked():
     data = public(background("Ring 070-123 45 67 i dag."))
 
-    made = masked(data, held(mask(5, 18)))
+    made = apply_masks(data, held(mask(5, 18)))
 
     assert made["paragrafer"][0]["bakgrund"] == [{"stycke": "Ring [maskat: telefonnummer] i dag."}]
     assert data["paragrafer"][0]["bakgrund"] == [{"stycke": "Ring 070-123 45 67 i dag."}]
@@ -175,7 +175,7 @@ def test_a_passage_becomes_why_it_was_masked():
     ],
 )
 def test_masks_that_overlap_become_one_and_others_stand_apart(decisions, text):
-    made = masked(public(background("abcdefghij")), held(*decisions))
+    made = apply_masks(public(background("abcdefghij")), held(*decisions))
 
     assert made["paragrafer"][0]["bakgrund"][0]["stycke"] == text
 
@@ -185,7 +185,7 @@ def test_rule_gdpr_what_is_masked_in_a_paragraph_is_masked_where_its_correction_
     for one in data["paragrafer"]:
         one["rattelser"] = ["”Bo\u00a0Ek yrkar avslag” ska vara ”Bo Ek yrkar bifall”."]
 
-    own, other = masked(data, held(mask(0, 5, Kind.PERSONAL_DATA)))["paragrafer"]
+    own, other = apply_masks(data, held(mask(0, 5, Kind.PERSONAL_DATA)))["paragrafer"]
 
     word = "[maskat: personuppgift]"
     assert own["rattelser"] == [f"”{word} yrkar avslag” ska vara ”{word} yrkar bifall”."]
@@ -199,25 +199,25 @@ def test_rule_o3_a_whole_paragraph_leaves_number_and_case():
     )
     whole = Decision("k", Kind.CONFIDENTIALITY, Verdict.MASK, Passage("paragrafer.0"), OSL)
 
-    one, other = masked(data, held(whole))["paragrafer"]
+    one, other = apply_masks(data, held(whole))["paragrafer"]
 
     word = f"[maskat: sekretess, {OSL}]"
     assert (one["nummer"], one["dnr"], one["rubrik"]) == ("§ 57", "2016/0044", word)
-    assert [text for _, text in texts(one)] == [word, word]
+    assert [text for _, text in iter_texts(one)] == [word, word]
     assert other == data["paragrafer"][1]
 
 
 def test_the_latest_decision_holds_and_what_is_undone_is_undecided_again():
     data = public(background("Ring 070-123 45 67."))
-    found = findings(data)
+    found = list_findings(data)
     first = Decision(found[0].key, Kind.TELEPHONE, Verdict.MASK, found[0].passage)
     stands = Decision(found[0].key, Kind.TELEPHONE, Verdict.STAND, found[0].passage, reason="Växel")
     undone = Decision(found[0].key, Kind.TELEPHONE, Verdict.UNDONE, found[0].passage)
 
-    assert undecided(found, held()) == found
+    assert list_undecided(found, held()) == found
     assert held(first, stands) == {found[0].key: stands}
-    assert masked(data, held(first, stands)) == data
-    assert undecided(found, held(first, undone)) == found
+    assert apply_masks(data, held(first, stands)) == data
+    assert list_undecided(found, held(first, undone)) == found
 
 
 def _finding(kind, text="070-123 45 67"):
@@ -251,15 +251,15 @@ def test_rule_gdpr_what_stands_has_a_reason_and_what_is_secret_a_provision_or_a_
 
 
 def test_rule_gdpr_no_word_about_a_masking_tells_what_is_masked():
-    assert code(check_words, "Storgatan", reason="på storgatan") == (
+    assert code(check_no_leak, "Storgatan", reason="på storgatan") == (
         "disclosure.holds_masked",
         "reason",
     )
-    assert code(check_words, "", provision="811228-9874") == (
+    assert code(check_no_leak, "", provision="811228-9874") == (
         "disclosure.holds_number",
         "provision",
     )
-    check_words("", reason="vad som helst")
+    check_no_leak("", reason="vad som helst")
 
 
 def test_a_passage_is_masked_everywhere_in_the_part_that_is_chosen():
@@ -269,27 +269,30 @@ def test_a_passage_is_masked_everywhere_in_the_part_that_is_chosen():
         plats_och_tid="Hos Anna",
     )
 
-    assert occurrences(data, place=0, part="bakgrund", text=" Anna ") == [
+    assert find_occurrences(data, place=0, part="bakgrund", text=" Anna ") == [
         Passage(TEXT, 0, 4),
         Passage(TEXT, 6, 10),
     ]
-    assert len(occurrences(data, place=0, part="", text="Anna")) == 3
-    assert occurrences(data, place=0, part="bakgrund", text="Anna,\u00a0Anna") == [
+    assert len(find_occurrences(data, place=0, part="", text="Anna")) == 3
+    assert find_occurrences(data, place=0, part="bakgrund", text="Anna,\u00a0Anna") == [
         Passage(TEXT, 0, 10)
     ]
-    assert occurrences(data, place=None, part="plats_och_tid", text="Anna") == [
+    assert find_occurrences(data, place=None, part="plats_och_tid", text="Anna") == [
         Passage("plats_och_tid", 4, 8)
     ]
-    assert code(occurrences, data, place=1, part="beslut", text="Anna") == (
+    assert code(find_occurrences, data, place=1, part="beslut", text="Anna") == (
         "disclosure.not_there",
         "text",
     )
-    assert code(occurrences, data, place=0, part="", text=" A ") == ("disclosure.too_short", "text")
+    assert code(find_occurrences, data, place=0, part="", text=" A ") == (
+        "disclosure.too_short",
+        "text",
+    )
 
 
 def test_rule_gdpr_nothing_is_published_while_something_is_undecided_or_a_number_left():
     data = public(background(" ".join(["811228-9874"] * 7)))
-    found = findings(data)
+    found = list_findings(data)
     every = {one.key: mask(one.passage.start, one.passage.end) for one in found}
 
     with pytest.raises(DomainError) as refused:
@@ -302,7 +305,7 @@ def test_rule_gdpr_nothing_is_published_while_something_is_undecided_or_a_number
     with pytest.raises(DomainError) as left:
         check_publishable(data, found, every)
     assert left.value.details["places"] == "§ 57, Bakgrund"
-    check_publishable(masked(data, every), found, every)
+    check_publishable(apply_masks(data, every), found, every)
 
 
 @given(
@@ -314,31 +317,34 @@ def test_rule_gdpr_nothing_is_published_while_something_is_undecided_or_a_number
 def test_rule_gdpr_masking_all_that_is_found_leaves_nothing_to_find(words):
     data = public(background(" ".join(words)))
     every = {
-        one.key: Decision(one.key, one.kind, Verdict.MASK, one.passage) for one in findings(data)
+        one.key: Decision(one.key, one.kind, Verdict.MASK, one.passage)
+        for one in list_findings(data)
     }
-    made = masked(data, every)
+    made = apply_masks(data, every)
 
-    assert numbers_left(made) == []
-    assert not [text for _, text in texts(made) if spans(text)]
+    assert list_remaining_personal_numbers(made) == []
+    assert not [text for _, text in iter_texts(made) if find_sensitive_spans(text)]
 
 
 def test_every_reason_is_explained_once_in_words():
-    word = mask_word(Kind.CONFIDENTIALITY, OSL)
-    data = public(background(f"{mask_word(Kind.EMAIL)} {mask_word(Kind.TELEPHONE)} {word} {word}"))
+    word = format_mask(Kind.CONFIDENTIALITY, OSL)
+    data = public(
+        background(f"{format_mask(Kind.EMAIL)} {format_mask(Kind.TELEPHONE)} {word} {word}")
+    )
 
-    mail, telephone, secret = reasons_for_masks(data)
+    mail, telephone, secret = list_mask_explanations(data)
 
     assert mail.startswith("E-postadresser")
     assert telephone.startswith("Telefonnummer")
     assert secret == f"Uppgiften omfattas av sekretess ({OSL})."
-    assert explanation("sekretess") == "Sekretess."
-    assert mask_word(Kind.CONFIDENTIALITY, " [1] ") == "[maskat: sekretess, 1]"
+    assert explain_mask("sekretess") == "Sekretess."
+    assert format_mask(Kind.CONFIDENTIALITY, " [1] ") == "[maskat: sekretess, 1]"
 
 
 def test_an_earlier_version_that_shows_what_is_masked_now_is_known():
     shown = public(background("Anna bor här."))
-    hidden = masked(shown, held(mask(0, 4, Kind.PERSONAL_DATA)))
-    corrected = masked(shown, held())
+    hidden = apply_masks(shown, held(mask(0, 4, Kind.PERSONAL_DATA)))
+    corrected = apply_masks(shown, held())
     corrected["paragrafer"][0]["rattelser"] = ["Rättelse: [maskat: personuppgift]"]
 
     assert hides_more(shown, hidden)
@@ -346,7 +352,7 @@ def test_an_earlier_version_that_shows_what_is_masked_now_is_known():
     assert not hides_more(hidden, hidden)
     assert not hides_more(shown, corrected)
     whole = Decision("k", Kind.CONFIDENTIALITY, Verdict.MASK, Passage("paragrafer.0"), OSL)
-    assert hides_more(public(paragraph()), masked(public(paragraph()), held(whole)))
+    assert hides_more(public(paragraph()), apply_masks(public(paragraph()), held(whole)))
 
 
 def test_a_snapshot_has_one_hash_whatever_the_order_of_its_keys():
@@ -355,20 +361,20 @@ def test_a_snapshot_has_one_hash_whatever_the_order_of_its_keys():
 
     assert snapshot_sha256(data) == snapshot_sha256(turned)
     assert snapshot_sha256(data) != snapshot_sha256(public(background("Annat.")))
-    assert len(mark_of("k")) == 12
+    assert len(hash_finding_key("k")) == 12
 
 
 def test_places_are_told_in_words_and_have_an_anchor():
     data = public(paragraph(63, nummer="§ 63/2026"))
 
-    assert where(data, "paragrafer.0") == "§ 63/2026"
-    assert where(data, "paragrafer.0.forslag_inledning") == "§ 63/2026, Förslag"
-    assert where(data, "forbund.namn") == "Första sidan, Sidhuvud"
-    assert anchor("§ 63/2026") == "p-63-2026"
-    assert anchor("Nvsf 88") == "p-Nvsf-88"
-    assert plain(data["paragrafer"][0]) == "Ansökan om medel"
+    assert describe_path(data, "paragrafer.0") == "§ 63/2026"
+    assert describe_path(data, "paragrafer.0.forslag_inledning") == "§ 63/2026, Förslag"
+    assert describe_path(data, "forbund.namn") == "Första sidan, Sidhuvud"
+    assert build_anchor("§ 63/2026") == "p-63-2026"
+    assert build_anchor("Nvsf 88") == "p-Nvsf-88"
+    assert build_search_text(data["paragrafer"][0]) == "Ansökan om medel"
     told = paragraph(beslut_inledning="Förbundet beslutar", beslut=["bevilja 90 000 kr"])
-    assert plain(public(told)["paragrafer"][0]) == "Ansökan om medel\nbevilja 90 000 kr"
+    assert build_search_text(public(told)["paragrafer"][0]) == "Ansökan om medel\nbevilja 90 000 kr"
 
 
 @pytest.mark.parametrize(
@@ -382,26 +388,28 @@ def test_places_are_told_in_words_and_have_an_anchor():
     ],
 )
 def test_publication_ends_on_the_same_day_so_many_months_later(published, months, last):
-    assert last_day_default(published, months) == last
+    assert compute_unpublish_day(published, months) == last
 
 
 def test_what_was_searched_for_is_marked_in_the_words_around_it():
     text = " ".join(["ord"] * 60) + " Återgång i arbete, återgång " + " ".join(["slut"] * 60)
 
-    pieces = highlighted(text, ["återgång"])
+    pieces = highlight_matches(text, ["återgång"])
 
     assert [piece.text for piece in pieces if piece.hit] == ["Återgång", "återgång"]
     assert pieces[0].text == "… "
     assert pieces[-1].text == " …"
     assert len("".join(piece.text for piece in pieces)) < 320
-    assert "".join(piece.text for piece in highlighted("Kort text", ["saknas"])) == "Kort text"
-    assert highlighted("", ["x"]) == []
-    assert [p.text for p in highlighted("a b", [" "])] == ["a b"]
+    assert (
+        "".join(piece.text for piece in highlight_matches("Kort text", ["saknas"])) == "Kort text"
+    )
+    assert highlight_matches("", ["x"]) == []
+    assert [p.text for p in highlight_matches("a b", [" "])] == ["a b"]
 
 
 @given(st.text(max_size=400), st.text(min_size=1, max_size=10))
 def test_a_highlight_is_a_part_of_the_text(text, wanted):
-    shown = "".join(piece.text for piece in highlighted(text, wanted)).strip("… ")
+    shown = "".join(piece.text for piece in highlight_matches(text, wanted)).strip("… ")
 
     assert shown in " ".join(text.split())
 

@@ -10,7 +10,7 @@ from sqlalchemy import insert, select, text
 from app.association.organisation.models import Setting
 from app.decisions.per_capsulam import services as per_capsulam
 from app.decisions.public_minutes import services as public_minutes
-from app.decisions.public_minutes.domain import mark_of
+from app.decisions.public_minutes.domain import hash_finding_key
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.documents.files import services as files
 from app.documents.files.domain import PDF
@@ -64,11 +64,11 @@ def add_missing_objects(session):
     deadline = clock.today() + timedelta(days=5)
     facts = per_capsulam.QuestionFacts("Hyresavtal", "Brådskar", ["godkänna"], deadline, True)
     for is_sent in (True, False):
-        question = per_capsulam.prepare(session, actor=director, facts=facts)
+        question = per_capsulam.create_question(session, actor=director, facts=facts)
         at = {"actor": director, "decision_id": question.id}
         per_capsulam.add_paper(session, **at, **file)
         if is_sent:
-            per_capsulam.send(session, **at, nobody_recused=True)
+            per_capsulam.send_question(session, **at, nobody_recused=True)
     draft_id = session.scalar(text("SELECT id FROM application WHERE state = 'draft'"))
     drafts.add_file(session, actor=owner, application_id=draft_id, **file)
     questions.ask(session, actor=owner, application_id=draft_id, text="Får vi söka?")
@@ -199,8 +199,8 @@ def combined(*makers):
 
 def list_findings(session):
     meeting = session.scalar(select(Meeting).filter_by(state=MeetingState.POSTED))
-    findings = public_minutes.gather(session, meeting.id).found
-    return [{"day": meeting.held_on, "mark": mark_of(finding.key)} for finding in findings]
+    findings = public_minutes.load_masking_review(session, meeting.id).found
+    return [{"day": meeting.held_on, "mark": hash_finding_key(finding.key)} for finding in findings]
 
 
 def list_project_rows(session):
