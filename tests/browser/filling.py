@@ -13,10 +13,10 @@ from app.funding.applications.domain.form import (
     COST_CATEGORIES,
     LATEST_FORM,
     Field,
+    FieldType,
     Section,
-    Sort,
 )
-from app.funding.applications.domain.tailoring import TailoredForm, sections
+from app.funding.applications.domain.tailoring import TailoredForm, list_sections
 from tests.browser.acts import Visitor
 
 Answers = Mapping[str, Any]
@@ -24,7 +24,7 @@ Answers = Mapping[str, Any]
 
 def fill_form(visitor: Visitor, answers: Mapping[str, Answers]) -> None:
     """Answer every page, beginning on the first one."""
-    pages = sections(TailoredForm(LATEST_FORM))
+    pages = list_sections(TailoredForm(LATEST_FORM))
     for page, following in zip(pages, [*pages[1:], None], strict=True):
         fill_page(visitor, page, answers[page.key])
         visitor.press("Spara och fortsätt", following.title if following else "")
@@ -37,7 +37,7 @@ def fill_page(visitor: Visitor, page: Section, answers: Answers) -> None:
         return
     for question in page.fields:
         value = answers.get(question.name)
-        if question.sort is Sort.ROWS:
+        if question.sort is FieldType.ROWS:
             _rows(visitor, question, value or [])
         elif value is not None:
             _answer(visitor.page.get_by_role("main"), question, value)
@@ -69,11 +69,14 @@ def _press_here(visitor: Visitor, name: str) -> None:
 
 
 def _answer(where: Locator, question: Field, value: Any) -> None:
-    if question.sort in {Sort.CHOICES, Sort.MUNICIPALITIES} or question.sort is Sort.YES_NO:
+    if (
+        question.sort in {FieldType.CHOICES, FieldType.MUNICIPALITIES}
+        or question.sort is FieldType.YES_NO
+    ):
         _mark(where, question, value)
         return
     label = where.get_by_label(_label(question), exact=True)
-    if question.sort is Sort.CHOICE:
+    if question.sort is FieldType.CHOICE:
         _choose(where, label, (question.choices or {})[value])
     else:
         label.fill(str(value))
@@ -88,9 +91,9 @@ def _choose(where: Locator, label: Locator, words: str) -> None:
 
 
 def _mark(where: Locator, question: Field, value: Any) -> None:
-    words = {"yes": "Ja", "no": "Nej"} if question.sort is Sort.YES_NO else question.choices
+    words = {"yes": "Ja", "no": "Nej"} if question.sort is FieldType.YES_NO else question.choices
     box = where.get_by_label(_label(question), exact=True)
-    if question.sort is Sort.MUNICIPALITIES and box.count():
+    if question.sort is FieldType.MUNICIPALITIES and box.count():
         box.fill("\n".join(value))
         return
     for one in [value] if isinstance(value, str) else value:

@@ -21,7 +21,7 @@ def _reports(wanted: Callable[[Period], bool], **more: int) -> Maker:
                 "number": one.number,
                 **more,
             }
-            for own in queries.every_schedule(session)
+            for own in queries.list_all_schedules(session)
             for one in own.periods
             if wanted(one) and (one == own.owed or not one.unsent)
         }.values()

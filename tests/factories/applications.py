@@ -23,7 +23,7 @@ from app.funding.applications.domain import (
     InitiativeDirection,
     WriterPart,
 )
-from app.funding.applications.domain.budget import budget_of
+from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.form import LATEST_FORM
 from app.funding.applications.models import (
     Application,
@@ -61,7 +61,7 @@ def create_application(
 ) -> Application:
     """Make an application with its answers, its case, submission and decision as the state asks."""
     given = full_answers() if answers is None else answers
-    head, budget = given.get("initiative", {}), budget_of(given.get("budget"))
+    head, budget = given.get("initiative", {}), read_budget(given.get("budget"))
     organisation = given.get("organisation", {})
     application = Application(
         form_version=LATEST_FORM,
@@ -107,7 +107,7 @@ def _add_answers(
                 saved_by="Sökande",
             )
         )
-    for year, ore in budget_of(given.get("budget")).applied.items():
+    for year, ore in read_budget(given.get("budget")).applied.items():
         session.add(AppliedYear(application_id=application.id, year=year, ore=ore))
     for name in given.get("initiative", {}).get("municipalities", ()):
         session.add(ApplicationPlace(application_id=application.id, municipality=name))

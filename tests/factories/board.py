@@ -45,7 +45,7 @@ def propose(
     **values: Any,
 ) -> None:
     """Write the office's proposal."""
-    row = queries.proposal(session, application.id)
+    row = queries.find_proposal(session, application.id)
     proposals.save_proposal(
         session,
         actor=cycle.office(world),
@@ -60,14 +60,14 @@ def placed(
 ) -> Meeting:
     """Propose to grant everything and put the case on the agenda of a meeting."""
     held = meeting or create_meeting(session, world)
-    if queries.proposal(session, application.id) is None:
+    if queries.find_proposal(session, application.id) is None:
         propose(session, world, application)
     agenda.put_on_agenda(
         session,
         actor=cycle.office(world),
         application_id=application.id,
         meeting_id=held.id,
-        papers=agenda.application_paper(session, application),
+        papers=agenda.list_application_papers(session, application),
     )
     return held
 
@@ -100,7 +100,7 @@ def ruling(
     **values: Any,
 ) -> MatterRuling:
     """Return a checked ruling as a § or a motion holds it."""
-    checked = proposals.checked(session, application, Ruling(kind, **values))
+    checked = proposals.validate_proposed_ruling(session, application, Ruling(kind, **values))
     return proposals.to_matter_ruling(session, application, checked)
 
 

@@ -17,11 +17,11 @@ from app.funding.applications.domain import (
     DecisionKind,
 )
 from app.funding.applications.models import Application
-from app.funding.applications.services import advance
+from app.funding.applications.services import advance_application
 from app.funding.initiatives import queries, services
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Measure
-from app.funding.ledger.queries import read_initiative, total_granted
+from app.funding.ledger.queries import read_initiative, sum_granted
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.core import clock as time
@@ -68,7 +68,7 @@ def agreed(session):
     own = {"actor": cycle.office(world), "application_id": first.id}
     with time.frozen_at(time.now() + timedelta(days=9)):
         row = agreement_services.begin_agreement(session, **own)
-        terms = replace(agreement_services.terms_of(row), our_signatory="Maj Ek")
+        terms = replace(agreement_services.read_terms(row), our_signatory="Maj Ek")
         agreement_services.save_agreement(session, version=row.version_id, terms=terms, **own)
         agreement_services.offer_agreement(session, **own)
         paper = {"signed_by": SignedBy.ON_PAPER, "filename": "sida.pdf", "content": PDF}
@@ -97,7 +97,7 @@ class Story:
     def run(self, day):
         """Go to the day and start the initiative."""
         self.on(day)
-        services.start(self.session, actor=self.actor, initiative_id=self.initiative.id)
+        services.start_initiative(self.session, actor=self.actor, initiative_id=self.initiative.id)
 
     @property
     def initiative(self) -> Initiative:
@@ -105,7 +105,7 @@ class Story:
 
     @property
     def frame(self) -> dict[int, int]:
-        decided = frame_queries.frame_facts(self.session).decided
+        decided = frame_queries.load_frame_facts(self.session).decided
         return {year: ore // KR for year, ore in decided.items() if ore}
 
     def write(self, topic, amounts=None, **told) -> Application:
@@ -130,7 +130,7 @@ class Story:
         sent = self.owner.post(f"/ansokningar/{made.id}/skicka-in", data={"confirmed": "y"})
         assert sent.status_code == 303, sent.words
         for event in (ApplicationEvent.REGISTER, ApplicationEvent.MAKE_READY):
-            advance(self.session, self.actor, made, event, "gick vidare")
+            advance_application(self.session, self.actor, made, event, "gick vidare")
         return made
 
     def decide(self, made, kind=DecisionKind.GRANT, **values) -> list[str]:
@@ -144,7 +144,7 @@ class Story:
         own = {"actor": self.actor, "application_id": made.id}
         row = agreement_services.begin_agreement(self.session, **own)
         assert self.office.get(f"/ansokningar/{made.id}/overenskommelse").status_code == 200
-        terms = replace(agreement_services.terms_of(row), **self.signatories)
+        terms = replace(agreement_services.read_terms(row), **self.signatories)
         agreement_services.save_agreement(self.session, version=row.version_id, terms=terms, **own)
         return agreement_services.offer_agreement(self.session, **own)
 
@@ -167,7 +167,10 @@ class Story:
         assert self.frame == kronor
         by_year = read_initiative(self.session, found).by_year(Measure.GRANTED)
         assert by_year == {year: amount * KR for year, amount in kronor.items()}
-        assert total_granted(self.session, found) == total
-        assert sum(one.ore for one in queries.granted_lines(self.session, found)) == total
-        assert sum(one.ore for one in queries.planned_payments(self.session, found)) == total
-        assert sum(one.granted_ore for one in open_data_queries.granted(self.session)) == total
+        assert sum_granted(self.session, found) == total
+        assert sum(one.ore for one in queries.list_granted_lines(self.session, found)) == total
+        assert sum(one.ore for one in queries.list_planned_payments(self.session, found)) == total
+        assert (
+            sum(one.granted_ore for one in open_data_queries.list_public_grants(self.session))
+            == total
+        )

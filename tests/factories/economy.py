@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from app.association.accounts.models import User
 from app.funding.agreements import services
 from app.funding.agreements.domain import PlannedPayment, PlannedReport, SignedBy
-from app.funding.applications.domain.budget import budget_of
+from app.funding.applications.domain.budget import read_budget
 from app.funding.initiatives.models import Initiative
 from app.funding.payments.domain.account import Key
 from app.kernel.core import clock
@@ -50,8 +50,8 @@ def financed(session: Session, world: World) -> tuple[Initiative, User]:
     with clock.frozen_at(clock.now().replace(month=3, day=10)):
         row = services.begin_agreement(session, **own)
         terms = replace(
-            services.terms_of(row),
-            budget=budget_of({"periods": ["2017"], "costs": costs}),
+            services.read_terms(row),
+            budget=read_budget({"periods": ["2017"], "costs": costs}),
             reports=(PlannedReport(date(2017, 8, 15)), PlannedReport(date(2018, 3, 1), final=True)),
             payments=tuple(
                 PlannedPayment(day, 50_000 * KR) for day in (date(2017, 4, 3), date(2017, 9, 1))

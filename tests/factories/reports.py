@@ -10,13 +10,18 @@ from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person
 from app.devtools.demo.reporting import invented
-from app.funding.agreements.domain import AgreementState, SignedAgreement, SignedBy, usual_reports
+from app.funding.agreements.domain import (
+    AgreementState,
+    SignedAgreement,
+    SignedBy,
+    build_default_reports,
+)
 from app.funding.agreements.models import Agreement, AgreementReport
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.domain.tailoring import Rhythm
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
-from app.funding.initiatives.services import begin_or_extend
+from app.funding.initiatives.services import on_agreement_signed
 from app.funding.reports import queries, services
 from app.funding.reports.models import ProgressReport
 from app.funding.reports.queries.sheets import build_sheet
@@ -54,13 +59,13 @@ def create_initiative(
         budget={"costs": [{"category": "staff", "text": "Personal", "amounts": amounts}]},
         reports=[
             AgreementReport(due_on=one.due_on, final=one.final)
-            for one in usual_reports(first, last, rhythm)
+            for one in build_default_reports(first, last, rhythm)
         ],
     )
     session.add(agreement)
     session.flush()
-    begin_or_extend(session, actor, SignedAgreement(agreement.id, application.id, first))
-    found = initiatives.initiative_of(session, application.id)
+    on_agreement_signed(session, actor, SignedAgreement(agreement.id, application.id, first))
+    found = initiatives.find_initiative_for_application(session, application.id)
     assert found
     return found
 
@@ -76,7 +81,7 @@ def send_report(
     """Send the report that is next; ``used`` is öre by granted line, nought for those left out."""
     session.flush()
     session.refresh(found)  # a page may have started it
-    own = queries.schedule(session, found)
+    own = queries.get_schedule(session, found)
     assert own.owed
     sheet = build_sheet(session, own, own.owed.number)
     answers = {**invented(sheet), "reason": "Vi har räknat om."}
@@ -84,8 +89,10 @@ def send_report(
         answers |= {name: used.get((one.text, one.year), 0) for name, one in sheet.lines.items()}
     which: dict[str, Any] = {"actor": actor, "initiative": found, "number": own.owed.number}
     begun = own.rows.get(own.owed.number)
-    row = services.save(session, version=begun.version_id if begun else 0, answers=answers, **which)
-    services.send(session, version=row.version_id, **which)
+    row = services.save_report(
+        session, version=begun.version_id if begun else 0, answers=answers, **which
+    )
+    services.send_report(session, version=row.version_id, **which)
     if accept:
-        services.accept(session, version=row.version_id, **which)
+        services.accept_report(session, version=row.version_id, **which)
     return row

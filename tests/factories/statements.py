@@ -10,7 +10,7 @@ from app.finance.books.domain.outcome import AccountPost, BookOutcome, find_purp
 from app.finance.statements.domain import accounts, balance_requirement, notes, operations
 from app.funding.figures.domain.exhibits import Chart, Table, Unit
 from app.funding.ledger.domain import Entry, Stage
-from app.funding.ledger.domain.activities import funded
+from app.funding.ledger.domain.activities import build_funded_activity
 
 KR = 100
 NAMES = {1: "Växthuset", 2: "Samkraft"}
@@ -37,7 +37,7 @@ def booked(year, *posts, month=12, opening=None, **kronor) -> BookOutcome:
 
 
 def initiative(number):
-    return funded(NAMES.get(number, f"Insats {number}"), initiative_id=number)
+    return build_funded_activity(NAMES.get(number, f"Insats {number}"), initiative_id=number)
 
 
 def expected(heading, kronor) -> operations.Expected:

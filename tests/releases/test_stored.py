@@ -28,8 +28,8 @@ from app.association.register.models import Record
 from app.decisions.matters.queries import list_signed
 from app.finance.books import queries as books
 from app.funding.casework import exchange as of_applications
-from app.funding.payments.queries import payments, payments_missing
-from app.funding.reports.queries import every_schedule
+from app.funding.payments.queries import list_payments, list_with_missing_payments
+from app.funding.reports.queries import list_all_schedules
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_applicant, is_office
 from app.kernel.database import db
@@ -87,10 +87,10 @@ def everybody(app: Flask) -> list[tuple[Actor, FlaskClient]]:
 
 def assert_release_1_is_not_misread(session: Session) -> None:
     """Release 1 had neither reports nor payments; that must not read as late or as unpaid."""
-    periods = [period for schedule in every_schedule(session) for period in schedule.periods]
+    periods = [period for schedule in list_all_schedules(session) for period in schedule.periods]
     assert periods
-    assert [period for period in periods if period.late(date(2026, 1, 1))] == []
-    unknown = [initiative.name for initiative in payments_missing(session)]
+    assert [period for period in periods if period.is_late(date(2026, 1, 1))] == []
+    unknown = [initiative.name for initiative in list_with_missing_payments(session)]
     assert unknown == ["Stegen vidare", "Vägen vidare"]
 
 
@@ -109,11 +109,11 @@ def assert_payments_and_reports_are_kept(session: Session, unpacked: Path) -> No
     assert len(stored_payments) >= 13
     assert len(stored_reports) >= 20
 
-    schedules = every_schedule(session)
+    schedules = list_all_schedules(session)
     assert sorted(stored_payments) == sorted(
         (schedule.initiative.name, str(payment.paid_on), payment.ore)
         for schedule in schedules
-        for payment in payments(session, schedule.initiative)
+        for payment in list_payments(session, schedule.initiative)
     )
     assert sorted(stored_reports) == sorted(
         (schedule.initiative.name, str(period.due_on), period.state.value)
@@ -122,8 +122,8 @@ def assert_payments_and_reports_are_kept(session: Session, unpacked: Path) -> No
         if period.state
     )
     periods = [period for schedule in schedules for period in schedule.periods]
-    assert [period for period in periods if period.late(date(2026, 1, 1))] == []
-    assert payments_missing(session) == []  # and nobody is asked to enter them again
+    assert [period for period in periods if period.is_late(date(2026, 1, 1))] == []
+    assert list_with_missing_payments(session) == []  # and nobody is asked to enter them again
 
 
 def assert_comparison_figures_are_kept(session: Session) -> None:

@@ -10,7 +10,7 @@ from docx import Document
 
 from app.finance.ledger.queries import read_ledger
 from app.funding.ledger.domain import Measure
-from app.funding.ledger.queries import activity_of
+from app.funding.ledger.queries import build_initiative_activity
 
 
 def _plain(value):
@@ -80,7 +80,7 @@ def list_files(initiative, year):
 
 def compare_with_ledger(session, client, initiative, year, places):
     """Return {(address, measure): (shown, in the ledger)} for all that some places show."""
-    ledger, activity = read_ledger(session, year), activity_of(initiative)
+    ledger, activity = read_ledger(session, year), build_initiative_activity(initiative)
     compared = {}
     for address, label in places.items():
         response = client.get(address)

@@ -18,7 +18,7 @@ from app.finance.budget.services import adopting
 from app.funding.agreements.domain.earlier_grants import EarlierGrant
 from app.funding.initiatives import services as initiatives
 from app.funding.initiatives.models import Initiative
-from app.funding.ledger.queries import activity_of
+from app.funding.ledger.queries import build_initiative_activity
 from app.funding.payments import queries as payments
 from app.funding.payments.services import adjusting
 from app.funding.reports import services as reports
@@ -45,7 +45,7 @@ def fill(session: Session, actor: Actor, years: range, initiatives: int = INITIA
     for year in years:
         found = [_paid(session, actor, year, number) for number in range(initiatives)]
         for initiative in found[_LATE if year == years[-1] else 0 :]:
-            reports.move_in(session, initiative)
+            reports.mark_past_reports_imported(session, initiative)
         adopt_budget(session, actor, year, found)
         _books(session, actor, year, found)
 
@@ -62,10 +62,10 @@ def _paid(session: Session, actor: Actor, year: int, number: int) -> Initiative:
         paragraph=40 + number,
     )
     case = register.open_case(session, actor=actor, heading=name)
-    found = initiatives.move_in(session, actor=actor, grant=grant, case_id=case.id)
-    amounts = {line.key: line.granted for line in payments.account(session, found).lines}
-    entry = adjusting.Adjusting(actor, found, payments.version(session, found), "")
-    adjusting.enter_earlier(session, entry, amounts=amounts, day=last)
+    found = initiatives.import_initiative(session, actor=actor, grant=grant, case_id=case.id)
+    amounts = {line.key: line.granted for line in payments.get_account(session, found).lines}
+    entry = adjusting.Adjustment(actor, found, payments.get_account_version(session, found), "")
+    adjusting.record_earlier_payment(session, entry, amounts=amounts, day=last)
     return found
 
 
@@ -77,7 +77,7 @@ def adopt_budget(session: Session, actor: Actor, year: int, found: list[Initiati
         return row.version_id if row else 0
 
     row = services.begin(session, actor=actor, year=year)
-    amounts = {BudgetItem.of(activity_of(one)): (_GRANT * 100, 0, 0) for one in found}
+    amounts = {BudgetItem.of(build_initiative_activity(one)): (_GRANT * 100, 0, 0) for one in found}
     amounts[BudgetItem("state")] = (_FEES * 100, 0, 0)
     services.write(session, actor=actor, row=row, version=version(), amounts=amounts)
     day = date(year - 1, 11, 25)

@@ -32,7 +32,7 @@ from app.funding.preparation.domain import Ground
 from app.funding.preparation.services import agenda, briefs, opinions
 from app.funding.preparation.services import rounds as round_services
 from app.funding.rulings import queries as rulings
-from app.funding.rulings.domain import Cell, Ruling, in_full
+from app.funding.rulings.domain import Cell, Ruling, get_full_amounts
 from app.funding.rulings.services import frame, letters, proposals
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
@@ -103,7 +103,9 @@ class Desk:
         if plan.asked:
             due_on = self.today + timedelta(days=5)
             with at(came + timedelta(days=2)):
-                completions.request(**self.cast.about(made), points=list(plan.asked), due_on=due_on)
+                completions.request_completion(
+                    **self.cast.about(made), points=list(plan.asked), due_on=due_on
+                )
         elif came + timedelta(days=_REGISTERED) <= self.today:
             self._go_on(made, plan, came)
         return made
@@ -113,13 +115,13 @@ class Desk:
         made = self._hand_in(VAGEN_VIDARE, VAGEN_VIDARE_CAME)
         self.made["vagen"] = made
         with at(VAGEN_VIDARE_CAME + timedelta(days=3)):
-            intake.register(**self.cast.about(made))
+            intake.register_application(**self.cast.about(made))
         round_ = self.assign(made, "lsg", VAGEN_VIDARE_CAME + timedelta(days=6), VAGEN_VIDARE_MET)
         people = ("lena", "mikael", "cecilia", "hakan", "maj")
         self.opinions(round_, [(key, Stance.GRANT) for key in people], VAGEN_VIDARE_MET)
         self.position(made, Stance.GRANT, VAGEN_VIDARE_MET, people)
         with at(VAGEN_VIDARE_MET):
-            round_services.close(**self.cast.about(made))
+            round_services.close_round(**self.cast.about(made))
         self.propose(made, VAGEN_VIDARE_MET, DecisionKind.GRANT)
         return made
 
@@ -130,7 +132,7 @@ class Desk:
             made = self._write(answers, actor, on_paper=on_paper)
         with at(came):
             scan = submissions.Scan("ansokan.pdf", one_page_pdf("Ansökan")) if on_paper else None
-            submissions.submit(
+            submissions.submit_application(
                 self.session,
                 actor=actor,
                 application_id=made.id,
@@ -161,11 +163,13 @@ class Desk:
                 person.given_name, person.family_name, person.email, WriterPart.WRITE
             ),
         )
-        invitations.accept(self.session, actor=acting(person, Role.MEMBER), invitation=invitation)
+        invitations.accept_invitation(
+            self.session, actor=acting(person, Role.MEMBER), invitation=invitation
+        )
 
     def _go_on(self, made: Application, plan: Plan, came: date) -> None:
         with at(came + timedelta(days=_REGISTERED)):
-            intake.register(**self.cast.about(made))
+            intake.register_application(**self.cast.about(made))
         if plan.reserved:
             intake.set_reserved(**self.cast.about(made), reserved=True)
         if not plan.group:
@@ -181,7 +185,7 @@ class Desk:
             present = [key for key, _ in plan.stances]
             self.position(made, plan.position, meets, present, share=plan.share)
             with at(came + timedelta(days=_READY)):
-                round_services.close(**self.cast.about(made))
+                round_services.close_round(**self.cast.about(made))
         if plan.proposal is not None:
             day = came + timedelta(days=_PROPOSED)
             self.propose(made, day, plan.proposal, share=plan.share, reasons=plan.reasons)
@@ -204,7 +208,7 @@ class Desk:
         kind = db.or_404(plan.decision) if plan else DecisionKind.GRANT
         amounts = self.amounts(made, plan.share if plan else 100)
         wanted = Ruling(kind, amounts=amounts, reasons=plan.reasons if plan else "")
-        ruling = proposals.checked(self.session, made, wanted)
+        ruling = proposals.validate_proposed_ruling(self.session, made, wanted)
         (treatment,) = list_open_treatments(self.session, db.or_404(made.case_id))
         set_ruling(
             **self.cast.on(treatment.meeting),
@@ -235,7 +239,7 @@ class Desk:
     def _agree(self, made: Application) -> None:
         row = agreement_services.begin_agreement(**self.cast.about(made))
         terms = replace(
-            agreement_services.terms_of(row),
+            agreement_services.read_terms(row),
             our_signatory=f"{self.cast.people['ingrid'].name}, ordförande",
             owner_signatory="Birger Norlander, förvaltningschef",
         )
@@ -244,13 +248,13 @@ class Desk:
         )
 
     def _run(self, made: Application) -> None:
-        found = initiatives.initiative_of(self.session, made.id)
+        found = initiatives.find_initiative_for_application(self.session, made.id)
         if found is None:
             return
         begins = max(found.starts_on, found.agreement_signed_on)  # rule AGR
         for day, act in (
-            (begins, initiative_services.start),
-            (found.ends_on, initiative_services.end),
+            (begins, initiative_services.start_initiative),
+            (found.ends_on, initiative_services.end_initiative),
         ):
             if day < self.today:
                 with at(day):
@@ -259,7 +263,7 @@ class Desk:
     def assign(self, made: Application, group: str, day: date, meets: date) -> Preparation:
         """Assign the application to a preparatory group that meets on a given day."""
         with at(day):
-            return round_services.assign(
+            return round_services.assign_to_group(
                 **self.cast.about(made),
                 body_id=self.cast.groups[group].id,
                 meets_on=meets,
@@ -304,7 +308,7 @@ class Desk:
         share: int = 100,
     ) -> None:
         """Record the group's position on the application, and write its report."""
-        round_ = db.or_404(rounds.open_preparation(self.session, made.id))
+        round_ = db.or_404(rounds.find_open_round_for_update(self.session, made.id))
         part = made.applied_ore * share // 100 // 100 * 100
         with at(day):
             round_services.set_position(
@@ -353,5 +357,5 @@ class Desk:
 
     def amounts(self, made: Application, share: int) -> dict[Cell, int]:
         """Return a share of everything that is applied for, by year and line."""
-        whole = in_full(rulings.lines_of(self.session, made.id))
+        whole = get_full_amounts(rulings.list_applied_lines(self.session, made.id))
         return {cell: ore * share // 100 // 100 * 100 for cell, ore in whole.items()}

@@ -57,7 +57,7 @@ def _results(session: Session, column: int, ends_on: date) -> Counter[tuple[str,
     found: Counter[tuple[str, str]] = Counter()
     for number, _, project, *amounts in _WRITTEN["results"]:
         found[number, project] = to_ore(Decimal(amounts[column])) * ends_on.month // _MONTHS
-    for payment in payments.paid_in(session, ends_on.year):
+    for payment in payments.list_paid_in_year(session, ends_on.year):
         if payment.paid_on and payment.paid_on <= ends_on and not payment.struck_on:
             found[_INITIATIVES, payment.initiative.name] += payment.ore
     return found

@@ -17,7 +17,7 @@ from app.finance.budget.domain.sharing import Basis, Request, read_key
 from app.finance.budget.models import Budget
 from app.finance.budget.services import adopting, consulting, contributing
 from app.finance.ledger import queries as ledger_queries
-from app.funding.ledger.queries import activity_of
+from app.funding.ledger.queries import build_initiative_activity
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import db
@@ -55,7 +55,7 @@ def _granted_then(session: Session, year: int) -> Amounts:
         return {}
     first = earlier_years.YEARS.index(year)
     return {
-        BudgetItem.of(activity_of(known[one["name"]])): tuple(
+        BudgetItem.of(build_initiative_activity(known[one["name"]])): tuple(
             100 * kronor for kronor in [*one["granted"][first:], 0, 0][: len(YEARS)]
         )
         for one in earlier_years.WRITTEN["initiatives"]

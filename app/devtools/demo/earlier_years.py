@@ -61,12 +61,12 @@ def play_initiatives(session: Session, office: Actor) -> None:
             found = _move_in(session, office, seed, paragraph=41 + place)
         with at(date(YEARS[-1], 12, 20)):
             _pay(session, office, found, seed)
-        for period in queries.schedule(session, found).periods[1:]:
+        for period in queries.get_schedule(session, found).periods[1:]:
             with at(period.due_on - timedelta(days=12)):
                 _report(session, office, found, seed, period.number)
         with at(date(YEARS[-1] + 1, 2, 21)):
-            adjusting.settle(session, _entry(session, office, found), claim=None)
-            initiative_services.end(session, actor=office, initiative_id=found.id)
+            adjusting.settle_initiative(session, _entry(session, office, found), claim=None)
+            initiative_services.end_initiative(session, actor=office, initiative_id=found.id)
 
 
 def _move_in(session: Session, office: Actor, seed: Earlier, paragraph: int) -> Initiative:
@@ -82,31 +82,33 @@ def _move_in(session: Session, office: Actor, seed: Earlier, paragraph: int) -> 
         counterpart=seed.owner,
         responsible_id=office.person_id,
     )
-    found = initiative_services.move_in(session, actor=office, grant=grant, case_id=case.id)
-    services.move_in(session, found)
+    found = initiative_services.import_initiative(
+        session, actor=office, grant=grant, case_id=case.id
+    )
+    services.mark_past_reports_imported(session, found)
     goals = [dict(zip(("goal", "indicator", "target"), one[:3], strict=True)) for one in seed.goals]
-    initiative_services.describe(
+    initiative_services.describe_imported_initiative(
         session, actor=office, initiative_id=found.id, direction=found.direction, goals=goals
     )
     return found
 
 
-def _entry(session: Session, office: Actor, found: Initiative) -> adjusting.Adjusting:
-    return adjusting.Adjusting(office, found, payments.version(session, found), "")
+def _entry(session: Session, office: Actor, found: Initiative) -> adjusting.Adjustment:
+    return adjusting.Adjustment(office, found, payments.get_account_version(session, found), "")
 
 
 def _pay(session: Session, office: Actor, found: Initiative, seed: Earlier) -> None:
-    for line, kronor in zip(payments.account(session, found).lines, seed.paid, strict=True):
+    for line, kronor in zip(payments.get_account(session, found).lines, seed.paid, strict=True):
         entry, day = _entry(session, office, found), date(line.key.year, 12, 15)
-        adjusting.enter_earlier(session, entry, amounts={line.key: 100 * kronor}, day=day)
+        adjusting.record_earlier_payment(session, entry, amounts={line.key: 100 * kronor}, day=day)
 
 
 def _report(session: Session, office: Actor, found: Initiative, seed: Earlier, number: int) -> None:
-    sheet = build_sheet(session, queries.schedule(session, found), number)
+    sheet = build_sheet(session, queries.get_schedule(session, found), number)
     which: dict[str, Any] = {"actor": office, "initiative": found, "number": number}
-    row = services.save(session, version=0, answers=_answers(sheet, seed), **which)
-    services.send(session, version=row.version_id, **which)
-    services.accept(session, version=row.version_id, **which)
+    row = services.save_report(session, version=0, answers=_answers(sheet, seed), **which)
+    services.send_report(session, version=row.version_id, **which)
+    services.accept_report(session, version=row.version_id, **which)
 
 
 def _answers(sheet: Sheet, seed: Earlier) -> dict[str, Any]:

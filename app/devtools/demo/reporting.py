@@ -7,7 +7,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.devtools.demo import at
-from app.funding.figures.domain.goals import reaches
+from app.funding.figures.domain.goals import meets_target
 from app.funding.reports import queries, services
 from app.funding.reports.domain.sheet import Sheet
 from app.funding.reports.queries.sheets import build_sheet
@@ -43,7 +43,7 @@ def invented(sheet: Sheet, more: int = 0) -> dict[str, Any]:
         else:
             found[f"{key}-result"] = f"15 av {20 + more % 2 * 4} svarande"
         result = replace(sheet, answers=found).result(key)
-        missed = reaches(goal.get("target") or "", result)
+        missed = meets_target(goal.get("target") or "", result)
         missed = bool(more % 2) if missed is None else not missed
         found[f"{key}-verdict"] = "missed" if missed else "reached"
         found[f"{key}-comment"] = "Många behöver längre tid än vi räknade med." if missed else ""
@@ -58,20 +58,24 @@ def report(session: Session, owner: Actor, office: Actor, today: date) -> None:
     """Submit the reports that are past due, and accept all but the latest."""
     due = [
         (own.initiative, [one for one in own.periods if one.due_on < today])
-        for own in queries.every_schedule(session)
+        for own in queries.list_all_schedules(session)
         if not own.initiative.moved_in
     ]
     due = sorted((one for one in due if one[1]), key=lambda one: one[1][-1].due_on, reverse=True)
     for place, (initiative, periods) in enumerate(due):
-        by = owner if owner.person_id in queries.writers(session, initiative).owner_side else office
+        by = (
+            owner
+            if owner.person_id in queries.load_writer_access(session, initiative).owner_side
+            else office
+        )
         for period in periods:
-            sheet = build_sheet(session, queries.schedule(session, initiative), period.number)
+            sheet = build_sheet(session, queries.get_schedule(session, initiative), period.number)
             which: dict[str, Any] = {"initiative": initiative, "number": period.number}
             with at(period.due_on - timedelta(days=2)):
-                row = services.save(
+                row = services.save_report(
                     session, actor=by, version=0, answers=invented(sheet, 3 * place), **which
                 )
-                services.send(session, actor=by, version=row.version_id, **which)
+                services.send_report(session, actor=by, version=row.version_id, **which)
             if place or period is not periods[-1]:
                 with at(period.due_on):
-                    services.accept(session, actor=office, version=row.version_id, **which)
+                    services.accept_report(session, actor=office, version=row.version_id, **which)

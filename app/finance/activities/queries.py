@@ -10,8 +10,13 @@ from app.finance.activities.models import ActivityJoin, StoredActivity
 from app.funding.applications.models import Application
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Measure
-from app.funding.ledger.domain.activities import Activity, project
-from app.funding.ledger.queries import activity_of, read_grants, to_activity, with_activity
+from app.funding.ledger.domain.activities import Activity, build_project_activity
+from app.funding.ledger.queries import (
+    add_activity_columns,
+    build_initiative_activity,
+    read_grants,
+    to_activity,
+)
 from app.kernel.database import db
 
 _YEARS_OF_LATE_BILLS = 2
@@ -25,7 +30,7 @@ def _select_stored() -> db.Statement:
         .outerjoin_from(stored, join, join.activity_id == stored.id)
         .outerjoin(Application, Application.id == stored.application_id)
     )
-    return with_activity(statement).order_by(stored.id)
+    return add_activity_columns(statement).order_by(stored.id)
 
 
 def read_activities(session: Session) -> Activities:
@@ -37,7 +42,9 @@ def read_activities(session: Session) -> Activities:
         for row in db.fetch_rows(session, _select_stored()):
             is_granted = row.first_application_id is not None
             by_id[row.id] = (
-                to_activity(row) if is_granted else project(row.name, row.id, row.direction)
+                to_activity(row)
+                if is_granted
+                else build_project_activity(row.name, row.id, row.direction)
             )
             if row.year:
                 joins.setdefault(row.id, {})[row.year] = row.target_id
@@ -68,7 +75,7 @@ def list_granted(session: Session, year: int) -> list[Activity]:
     """Return the granted initiatives that can have costs in a year or the one before, by name."""
     initiatives = db.execute(session, _select_with_costs(year=year)).scalars()
     signed = [
-        replace(activity_of(initiative), case_number=initiative.case.number)
+        replace(build_initiative_activity(initiative), case_number=initiative.case.number)
         for initiative in initiatives
     ]
     granted = read_grants(session, [year]).list_activities(year, [Measure.GRANTED])

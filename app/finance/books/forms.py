@@ -26,7 +26,7 @@ from app.finance.books.domain.parsed import dimension_of
 from app.finance.books.domain.suggestions import name_project
 from app.finance.books.models import Book
 from app.finance.books.services import NEW_LINE, TYPED_WORDS, Period
-from app.funding.ledger.domain.activities import Activity, project
+from app.funding.ledger.domain.activities import Activity, build_project_activity
 from app.kernel.http.forms import (
     DateField,
     EditForm,
@@ -199,7 +199,7 @@ def _find_new_project(name: str, place: Belonging, known_names: Collection[str])
     """Return a new project to offer: the suggested one, or else one with an unused name."""
     if place.activity and not (place.activity.is_funded or place.activity.project_id):
         return place.activity
-    return None if as_read(name) in known_names else project(name)
+    return None if as_read(name) in known_names else build_project_activity(name)
 
 
 def placing_form(

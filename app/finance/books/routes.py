@@ -29,10 +29,10 @@ from app.finance.books.domain.lines import (
 from app.finance.books.models import Book
 from app.finance.ledger import queries as ledger_queries
 from app.funding.figures.domain.exhibits import Table
-from app.funding.figures.services import as_workbook
+from app.funding.figures.services import render_workbook
 from app.funding.initiatives import queries as initiative_queries
 from app.funding.ledger.domain.activities import label_activities
-from app.funding.ledger.queries import activity_of
+from app.funding.ledger.queries import build_initiative_activity
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import audit_log, db
@@ -373,7 +373,7 @@ def workbook(year: int) -> ViewResponse:
     found = db.or_404(next(iter(shown.years), None))
     title = f"Bokföring {outcome.period_words(found.ends_on)}"
     tables = [*_tables(shown), showing.every_account(found)]
-    return download_xlsx(as_workbook(title, tables), title)
+    return download_xlsx(render_workbook(title, tables), title)
 
 
 @pages.get(f"{_YEAR}/rader/<key>")
@@ -402,7 +402,9 @@ def line(year: int, key: str) -> ViewResponse:
 @requires(SEE_BOOKS)
 def initiative(year: int, initiative_id: int) -> ViewResponse:
     """Show the accounts behind what is booked on an initiative."""
-    activity = activity_of(initiative_queries.initiative(db.session(), initiative_id))
+    activity = build_initiative_activity(
+        initiative_queries.get_initiative(db.session(), initiative_id)
+    )
     return _behind(year, activity.name, lambda post: post.purpose == activity)
 
 

@@ -27,7 +27,7 @@ from app.finance.budget.models import (
     ContributionYear,
 )
 from app.funding.figures.domain.exhibits import Chapter, Table
-from app.funding.ledger.domain.activities import funded
+from app.funding.ledger.domain.activities import build_funded_activity
 from app.funding.rulings.queries import select_granted_years
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
@@ -308,7 +308,9 @@ def consultation(session: Session, year: int) -> Consultation | None:
 def consulted_plan(session: Session, found: Consultation) -> BudgetPlan:
     """Return the budget proposal as it was sent to the members."""
     amounts = {
-        BudgetItem(line, name, funded(name, initiative_id=key) if key else None): tuple(years)
+        BudgetItem(
+            line, name, build_funded_activity(name, initiative_id=key) if key else None
+        ): tuple(years)
         for line, name, key, *years in found.amounts
     }
     row, lines = session.get_one(Budget, found.budget_id), books.lines(session)

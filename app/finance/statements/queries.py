@@ -36,7 +36,7 @@ from app.funding.figures.domain.exhibits import Chart, Table
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Stage
 from app.funding.reports import queries as reports
-from app.funding.reports.queries import situation
+from app.funding.reports.queries import load_situation
 from app.kernel.core import clock
 from app.kernel.core.hooks import Hook
 from app.kernel.database import db
@@ -319,8 +319,8 @@ def _participation(session: Session, year: int, as_of: date) -> Participation:
     )
     found = sorted(session.scalars(near), key=lambda one: (one.name.casefold(), one.id))
     least = organisation.get_charter(session).smallest_group
-    schedules = [schedule.until(as_of) for schedule in reports.schedules(session, found)]
-    said = situation(session, schedules, year=year, today=clock.today(), least=least)
+    schedules = [schedule.until(as_of) for schedule in reports.load_schedules(session, found)]
+    said = load_situation(session, schedules, year=year, today=clock.today(), least=least)
     initiatives = [
         Reported(
             one.initiative.id,

@@ -7,8 +7,8 @@ from app.finance.ledger.domain.year_end import accruals_table
 from app.finance.ledger.queries import list_accruals
 from app.finance.statements import queries
 from app.finance.statements.domain import SEE_STATEMENTS, PaperKind, Statements, operations
-from app.funding.figures.domain.exhibits import tables_in
-from app.funding.figures.services import as_workbook
+from app.funding.figures.domain.exhibits import iter_tables
+from app.funding.figures.services import render_workbook
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import requires
@@ -47,11 +47,11 @@ def workbook(year: int) -> ViewResponse:
     found = queries.closing(db.session(), known_year(year))
     wanted = request.args.get("del")
     chapters = [one for key, one in found.chapters.items() if wanted in {None, key}]
-    tables = list(tables_in(chapters))
+    tables = list(iter_tables(chapters))
     if not tables:
         raise NotFound("Det finns inga tabeller att hämta.")
     title = f"{chapters[0].heading} {year}" if wanted else _title(found)
-    return download_xlsx(as_workbook(title, tables), title)
+    return download_xlsx(render_workbook(title, tables), title)
 
 
 @pages.get("/upplupet")
@@ -69,4 +69,4 @@ def accruals(year: int) -> ViewResponse:
 def accruals_workbook(year: int) -> ViewResponse:
     """Download the year's accrued costs as an Excel file for the bookkeeper."""
     table = accruals_table(year, list_accruals(db.session(), known_year(year)))
-    return download_xlsx(as_workbook(table.caption, [table]), table.caption)
+    return download_xlsx(render_workbook(table.caption, [table]), table.caption)

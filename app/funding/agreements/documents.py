@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.documents.word import parse_prose
 from app.funding.agreements import domain
 from app.funding.applications import queries
-from app.funding.applications.documents import Context, head
+from app.funding.applications.documents import Context, build_header
 from app.funding.applications.domain.budget import ApplicationBudget
 from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
@@ -18,7 +18,7 @@ from app.kernel.core import money
 from app.kernel.text.swedish import format_day, join_words
 
 
-def agreement_context(
+def build_agreement_context(
     session: Session,
     application: Application,
     terms: domain.Terms,
@@ -29,17 +29,17 @@ def agreement_context(
 
     ``moved`` holds the amounts that the office has moved between costs since the change was begun.
     """
-    answers = queries.answers(session, application.id)
+    answers = queries.get_answers(session, application.id)
     organisation = answers.get("organisation", {})
     heading = f"Överenskommelse om insatsen {application.name}"
-    top = head(session, "Överenskommelse", heading, application.case_number)
-    table = ruling_queries.comparison(session, application)
-    nothing = dict.fromkeys(("ar", "kostnad", "dag"), "–")
-    nothing_new = nothing | {"belopp": "Inga medel" if table else "Inga nya medel"}
+    header = build_header(session, "Överenskommelse", heading, application.case_number)
+    comparison = ruling_queries.build_comparison(session, application)
+    blank_row = dict.fromkeys(("ar", "kostnad", "dag"), "–")
+    no_funds_row = blank_row | {"belopp": "Inga medel" if comparison else "Inga nya medel"}
     correction = ruling_queries.get_correction(session, application.id)
-    cancels = application.topic is Topic.CANCEL
+    is_cancellation = application.topic is Topic.CANCEL
     return {
-        **top,
+        **header,
         "huvudman": {
             "namn": application.organisation,
             "orgnr": application.organisation_number,
@@ -47,71 +47,78 @@ def agreement_context(
         },
         "insats": application.name,
         "inriktning": application.direction_words,
-        "period": "Genomförs inte" if cancels else format_period(application),
-        "beslutet": _decision(application) + (f" ({correction})" if correction else ""),
+        "period": "Genomförs inte" if is_cancellation else format_period(application),
+        "beslutet": _cite_decision(application) + (f" ({correction})" if correction else ""),
         "beviljat": money.format_kronor(sum(granted.values())),
-        "beviljat_per_ar": format_amounts_by_year(granted) or [nothing_new],
+        "beviljat_per_ar": format_amounts_by_year(granted) or [no_funds_row],
         "budgeten_visar_aren": bool(granted) and _sum_by_year(terms.budget) == dict(granted),
-        "forlanger": _follows(session, application) + _moves(moved),
-        "andring": format_comparison(table),
+        "forlanger": _describe_earlier_agreement(session, application)
+        + _describe_budget_moves(moved),
+        "andring": format_comparison(comparison),
         "mal": []
-        if cancels
-        else [_goal(one) for one in answers.get("goals", {}).get("goals") or ()],
-        "budget": _budget_rows(terms.budget) or [nothing_new],
+        if is_cancellation
+        else [_build_goal_row(goal) for goal in answers.get("goals", {}).get("goals") or ()],
+        "budget": _build_budget_rows(terms.budget) or [no_funds_row],
         "rapporter": [
-            {"dag": one.due_on.isoformat(), "slag": "Slutrapport" if one.final else "Lägesrapport"}
-            for one in terms.reports
+            {
+                "dag": report.due_on.isoformat(),
+                "slag": "Slutrapport" if report.final else "Lägesrapport",
+            }
+            for report in terms.reports
         ]
         or [
             {
                 "dag": "–",
-                "slag": "Inga rapporter" if table else "Som i den tidigare överenskommelsen",
+                "slag": "Inga rapporter" if comparison else "Som i den tidigare överenskommelsen",
             }
         ],
         "utbetalningar": [
-            {"dag": one.due_on.isoformat(), "belopp": money.format_kronor(one.ore)}
-            for one in terms.payments
+            {"dag": payment.due_on.isoformat(), "belopp": money.format_kronor(payment.ore)}
+            for payment in terms.payments
         ]
-        or [nothing_new],
-        "utbetalningar_summa": money.format_kronor(sum(one.ore for one in terms.payments)),
+        or [no_funds_row],
+        "utbetalningar_summa": money.format_kronor(sum(payment.ore for payment in terms.payments)),
         "villkor": parse_prose(terms.terms, pasted=True),
         "underskrifter": [
-            {"part": top["forbund"]["namn"], "ort_datum": "", "namn": terms.our_signatory},
+            {"part": header["forbund"]["namn"], "ort_datum": "", "namn": terms.our_signatory},
             {"part": application.organisation, "ort_datum": "", "namn": terms.owner_signatory},
         ],
     }
 
 
-def _follows(session: Session, application: Application) -> str:
+def _describe_earlier_agreement(session: Session, application: Application) -> str:
     """Describe the agreement that this one changes or replaces, citing its decisions."""
-    earlier = queries.chain(session, application)[:0:-1]
-    if not earlier:
+    earlier_applications = queries.list_application_chain(session, application)[:0:-1]
+    if not earlier_applications:
         return ""
-    cited = join_words(map(_decision, earlier))
-    does = "ersätter" if application.topic else "ändrar"
-    return f"Överenskommelsen om insatsen {earlier[-1].name} enligt {cited}, som den {does}."
+    cited_decisions = join_words(map(_cite_decision, earlier_applications))
+    verb = "ersätter" if application.topic else "ändrar"
+    return (
+        f"Överenskommelsen om insatsen {earlier_applications[-1].name} enligt {cited_decisions}, "
+        f"som den {verb}."
+    )
 
 
-def _decision(application: Application) -> str:
+def _cite_decision(application: Application) -> str:
     """Format the decision's § label, with its date when that is known."""
     label, decided_on = application.paragraph_label, application.decided_on
     return f"{label} den {format_day(decided_on)}" if decided_on else label
 
 
-def _moves(moved: Mapping[tuple[str, int], int]) -> str:
+def _describe_budget_moves(moved: Mapping[tuple[str, int], int]) -> str:
     """Describe the amounts that the office has moved between costs; empty if none."""
-    told = join_words(
+    move_list = join_words(
         f"{money.format_kronor(abs(ore))} {'till' if ore > 0 else 'från'} {text} {year}"
-        for (text, year), ore in sorted(moved.items(), key=lambda one: (one[0][1], one[1]))
+        for (text, year), ore in sorted(moved.items(), key=lambda move: (move[0][1], move[1]))
     )
     return (
-        f" Budgeten har också med det som kansliet har flyttat under tiden: {told}."
+        f" Budgeten har också med det som kansliet har flyttat under tiden: {move_list}."
         if moved
         else ""
     )
 
 
-def _goal(answer: Mapping[str, Any]) -> dict[str, str]:
+def _build_goal_row(answer: Mapping[str, Any]) -> dict[str, str]:
     return {
         "mal": answer.get("goal") or "",
         "indikator": answer.get("indicator") or "",
@@ -119,7 +126,7 @@ def _goal(answer: Mapping[str, Any]) -> dict[str, str]:
     }
 
 
-def _budget_rows(budget: ApplicationBudget) -> list[dict[str, str]]:
+def _build_budget_rows(budget: ApplicationBudget) -> list[dict[str, str]]:
     rows: list[dict[str, str]] = []
     for year in sorted(budget.periods):
         costs = [cost for cost in budget.costs if cost.amounts.get(year)]

@@ -21,15 +21,15 @@ from app.kernel.core.actor import Actor
 from app.kernel.database import audit_log
 
 
-def carry(
+def create_imported_grant(
     session: Session, *, actor: Actor | None, grant: earlier_grants.EarlierGrant, case_id: int
 ) -> Agreement:
     """Create the placeholder application, decision and agreement for an imported grant.
 
     The caller writes the audit log.
     """
-    total, by = sum(grant.ore.values()), actor.name if actor else audit_log.SYSTEM_NAME
-    carrier = models.Application(
+    total, author_name = sum(grant.ore.values()), actor.name if actor else audit_log.SYSTEM_NAME
+    application = models.Application(
         moved_in=True,
         case_id=case_id,
         form_version=form.LATEST_FORM,
@@ -48,12 +48,12 @@ def carry(
     )
     decision = ApplicationDecision(
         moved_in=True,
-        application=carrier,
+        application=application,
         round=1,
         stage=Stage.DECISION,
         kind=domain.DecisionKind.GRANT,
         written_at=clock.now(),
-        written_by=by,
+        written_by=author_name,
         lines=[
             GrantLine(year=year, position=0, text=ruling_domain.WHOLE_AMOUNT, ore=ore)
             for year, ore in grant.ore.items()
@@ -61,7 +61,7 @@ def carry(
     )
     agreement = Agreement(
         moved_in=True,
-        application=carrier,
+        application=application,
         number=1,
         state=AgreementState.SIGNED,
         signed_on=grant.paid_from,
@@ -69,46 +69,58 @@ def carry(
     write_terms(agreement, grant.terms)
     session.add_all([decision, agreement])
     session.flush()
-    about = {
+    initiative_answers = {
         "name": grant.name,
         "kind": str(domain.ApplicationKind.NEW),
         "direction": str(grant.direction),
         "starts_on": grant.starts_on.isoformat(),
         "ends_on": grant.ends_on.isoformat(),
     }
-    _answer(session, by, carrier, "organisation", {"name": grant.owner})
-    _answer(session, by, carrier, "initiative", about)
+    _merge_answers(session, author_name, application, "organisation", {"name": grant.owner})
+    _merge_answers(session, author_name, application, "initiative", initiative_answers)
     return agreement
 
 
-def describe(
+def set_direction_and_goals(
     session: Session,
     *,
     actor: Actor,
-    carrier: models.Application,
+    application: models.Application,
     direction: domain.InitiativeDirection,
     goals: list[Any],
 ) -> None:
     """Store an imported grant's direction and goals, for a later change to inherit."""
-    carrier.direction = direction
-    _answer(session, actor.name, carrier, "initiative", {"direction": str(direction)})
-    _answer(session, actor.name, carrier, "goals", {"goals": goals})
+    application.direction = direction
+    _merge_answers(session, actor.name, application, "initiative", {"direction": str(direction)})
+    _merge_answers(session, actor.name, application, "goals", {"goals": goals})
 
 
-def _answer(
-    session: Session, by: str, carrier: models.Application, key: str, answers: dict[str, Any]
+def _merge_answers(
+    session: Session,
+    author_name: str,
+    application: models.Application,
+    key: str,
+    answers: dict[str, Any],
 ) -> None:
-    row = queries.section_row(session, carrier.id, key)
-    row = row or models.ApplicationSection(application_id=carrier.id, key=key, content={})
-    row.content, row.saved_at, row.saved_by = row.content | answers, clock.now(), by
-    session.add(row)
+    section = queries.find_section_row(session, application.id, key)
+    section = section or models.ApplicationSection(
+        application_id=application.id, key=key, content={}
+    )
+    section.content, section.saved_at, section.saved_by = (
+        section.content | answers,
+        clock.now(),
+        author_name,
+    )
+    session.add(section)
 
 
-def drop(session: Session, carrier: models.Application) -> None:
+def delete_imported_grant(session: Session, application: models.Application) -> None:
     """Delete the rows that :func:`create_imported_grant` made."""
-    session.execute(delete(models.ApplicationSection).filter_by(application_id=carrier.id))
+    session.execute(delete(models.ApplicationSection).filter_by(application_id=application.id))
     for model in (Agreement, ApplicationDecision):
-        session.delete(session.scalars(select(model).filter_by(application_id=carrier.id)).one())
+        session.delete(
+            session.scalars(select(model).filter_by(application_id=application.id)).one()
+        )
     session.flush()
-    session.delete(carrier)
+    session.delete(application)
     session.flush()

@@ -22,7 +22,7 @@ from app.funding.applications.domain.budget import (
     ASSOCIATION,
     ApplicationBudget,
     Cost,
-    category_words,
+    get_category_label,
 )
 from app.funding.applications.forms import NumbersForm
 from app.kernel.http import forms
@@ -62,10 +62,10 @@ class AgreementForm(NumbersForm, forms.EditForm):
     years: Sequence[int] = ()
     granted: Mapping[int, int] = {}
 
-    def add_row(self, act: str) -> bool:
+    def add_row(self, action: str) -> bool:
         """Add an empty row for an action such as "add:costs"; False for other actions."""
-        what, _, name = act.partition(":")
-        if what != "add" or name not in {"costs", "reports", "payments"}:
+        verb, _, name = action.partition(":")
+        if verb != "add" or name not in {"costs", "reports", "payments"}:
             return False
         self[name].append_entry()
         return True
@@ -75,8 +75,8 @@ class AgreementForm(NumbersForm, forms.EditForm):
         reports = (PlannedReport(**row) for row in self.reports.data if row["due_on"])
         payments = (PlannedPayment(**row) for row in self.payments.data if all(row.values()))
         return Terms(
-            budget=self._budget(),
-            reports=tuple(sorted(reports, key=lambda one: one.due_on)),
+            budget=self._build_budget(),
+            reports=tuple(sorted(reports, key=lambda report: report.due_on)),
             payments=tuple(sorted(payments, key=astuple)),
             terms=self.terms.data or "",
             owner_signatory=self.owner_signatory.data or "",
@@ -88,61 +88,67 @@ class AgreementForm(NumbersForm, forms.EditForm):
         """The form's input as keyword arguments for the service."""
         return {"terms": self.to_terms(), "version": self.version.data or 0}
 
-    def _budget(self) -> ApplicationBudget:
-        rows = [_cost(row, self.years) for row in self.costs.data]
+    def _build_budget(self) -> ApplicationBudget:
+        costs = [_parse_cost_row(row, self.years) for row in self.costs.data]
         return ApplicationBudget(
             periods=tuple(str(year) for year in self.years),
-            costs=tuple(row for row in rows if row.text or row.amounts),
+            costs=tuple(row for row in costs if row.text or row.amounts),
             applied=dict(self.granted),
         )
 
     def validate(self, extra_validators: Any = None) -> bool:
         """Require both date and amount in a payment row; a half-filled one would be lost."""
-        fine = bool(super().validate(extra_validators))
+        is_valid = bool(super().validate(extra_validators))
         for row in self.payments:
-            typed = (row.form.due_on.data, row.form.ore.data)
-            missing = row.form.due_on if typed[0] is None else row.form.ore
-            if any(typed) and not all(typed) and not missing.errors:
-                missing.errors = ["Fyll i både dag och belopp, eller töm raden."]
-                fine = False
-        return fine
+            day_and_amount = (row.form.due_on.data, row.form.ore.data)
+            missing_field = row.form.due_on if day_and_amount[0] is None else row.form.ore
+            if any(day_and_amount) and not all(day_and_amount) and not missing_field.errors:
+                missing_field.errors = ["Fyll i både dag och belopp, eller töm raden."]
+                is_valid = False
+        return is_valid
 
 
-def _cost(row: Mapping[str, Any], years: Sequence[int]) -> Cost:
+def _parse_cost_row(row: Mapping[str, Any], years: Sequence[int]) -> Cost:
     amounts = {str(year): row[f"ore_{year}"] for year in years if row[f"ore_{year}"]}
     return Cost(row["category"], row["text"] or "", ASSOCIATION, amounts)
 
 
-def agreement_form(
+def build_agreement_form(
     terms: Terms, granted: Mapping[int, int], version: int, categories: Mapping[str, str]
 ) -> AgreementForm:
     """Build the agreement form, with an amount field per granted year in each cost row."""
     years = sorted(granted)
-    present = {cost.category: category_words(cost.category) for cost in terms.budget.costs}
+    used_categories = {
+        cost.category: get_category_label(cost.category) for cost in terms.budget.costs
+    }
     row_fields: dict[str, Any] = {
-        "category": SelectField("Kostnadsslag", [Optional()], choices={**categories, **present}),
+        "category": SelectField(
+            "Kostnadsslag", [Optional()], choices={**categories, **used_categories}
+        ),
         "text": forms.TextField("Kostnad"),
         **{f"ore_{year}": forms.MoneyField(str(year)) for year in years},
     }
-    row = type("CostRow", (Plain,), row_fields)
-    costs: FieldList[Any] = FieldList(FormField(row), "Budget")
-    parts = {"costs": costs, "years": tuple(years), "granted": granted}
-    form = AgreementForm.with_fields(parts, data={**_data(terms), "version": version})
+    row_form_class = type("CostRow", (Plain,), row_fields)
+    costs: FieldList[Any] = FieldList(FormField(row_form_class), "Budget")
+    extra_fields = {"costs": costs, "years": tuple(years), "granted": granted}
+    form = AgreementForm.with_fields(
+        extra_fields, data={**_build_form_data(terms), "version": version}
+    )
     if not form.is_submitted():
         for name in ("costs", "reports", "payments"):
             form[name].append_entry()  # An empty row after the filled ones.
-    _ask_for(form)
+    _hide_optional_marks(form)
     return form
 
 
-def _ask_for(form: AgreementForm) -> None:
+def _hide_optional_marks(form: AgreementForm) -> None:
     """Hide "(valfritt)" on the fields that are required before the agreement is offered."""
     rows = [*form.reports, *form.payments]
     for field in (form.owner_signatory, form.our_signatory, *(row.form.due_on for row in rows)):
         field.flags.optional = False
 
 
-def _data(terms: Terms) -> dict[str, Any]:
+def _build_form_data(terms: Terms) -> dict[str, Any]:
     costs = [
         asdict(cost) | {f"ore_{year}": ore for year, ore in cost.amounts.items()}
         for cost in terms.budget.costs
@@ -150,7 +156,7 @@ def _data(terms: Terms) -> dict[str, Any]:
     return asdict(terms) | {"costs": costs}
 
 
-class LetOutForm(forms.Form):
+class ApproveFindingsForm(forms.Form):
     """The reason for allowing a document with sensitive findings to be e-mailed."""
 
     release_reason = forms.ApprovalReasonField()

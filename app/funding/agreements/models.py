@@ -11,7 +11,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.documents.files.models import FileVersion
 from app.funding.agreements.domain import AgreementState, SignedBy
 from app.funding.applications.domain.changes import Line
-from app.funding.applications.models import Application, one_at_a_time
+from app.funding.applications.models import Application, unique_per_application
 from app.kernel.database.append_only import freeze_once_set
 from app.kernel.database.db import Base, enum_check
 
@@ -27,7 +27,7 @@ class Agreement(Base):
         UniqueConstraint("id", "signed_on"),  # what an initiative points at (rule AGR)
         CheckConstraint("(state = 'signed') = (signed_on IS NOT NULL)", name="signed_when"),
         CheckConstraint("moved_in OR (signed_on IS NULL) = (signed_by IS NULL)", name="signed_how"),
-        one_at_a_time("uq_agreement_living", "state <> 'given_up'"),
+        unique_per_application("uq_agreement_living", "state <> 'given_up'"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)

@@ -16,7 +16,12 @@ from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.funding.agreements import queries, services
 from app.funding.agreements.domain import AgreementState
-from app.funding.agreements.forms import AgreementForm, LetOutForm, SigningForm, agreement_form
+from app.funding.agreements.forms import (
+    AgreementForm,
+    ApproveFindingsForm,
+    SigningForm,
+    build_agreement_form,
+)
 from app.funding.agreements.models import Agreement
 from app.funding.agreements.queries import in_force
 from app.funding.agreements.services import welcome_owner
@@ -46,45 +51,50 @@ _AGREEMENT = f"{routes.ONE}/overenskommelse"
 _RELEASE = "release"
 
 
-@routes.view(f"{routes.ONE}/beslutsmeddelande", HANDLE_APPLICATION, GET_POST)
-def letter(found: Application, _: Access) -> ViewResponse:
+@routes.application_view(f"{routes.ONE}/beslutsmeddelande", HANDLE_APPLICATION, GET_POST)
+def letter(application: Application, _: Access) -> ViewResponse:
     """Show an application's decision letter; on POST, send it or approve its findings."""
     session = db.session()
     if request.form.get("do") == _RELEASE:
-        _let_out(found, _letter(found)[1])
-        return routes.see_page("applications.letter", found.id)
-    row, context = _letter(found)
-    sent, version = ruling_queries.letter(session, row.id), editing.content_version(context)
+        _approve_findings(application, _get_letter_or_404(application)[1])
+        return routes.redirect_to_page("applications.letter", application.id)
+    decision, context = _get_letter_or_404(application)
+    sent_letter, version = (
+        ruling_queries.find_letter(session, decision.id),
+        editing.content_version(context),
+    )
     if request.method == "POST":
-        if not sent and VersionForm(version=version).is_stale():
-            return routes.see_page("applications.letter", found.id)
-        with db.transaction() as writing:
-            letters.send_letter(writing, actor=require_actor(), application_id=found.id)
+        if not sent_letter and VersionForm(version=version).is_stale():
+            return routes.redirect_to_page("applications.letter", application.id)
+        with db.transaction() as transaction:
+            letters.send_letter(transaction, actor=require_actor(), application_id=application.id)
         outcome = " och skickat." if settings.settings().smtp_host else "."
-        message = routes.if_sent(found, f"Beslutsmeddelandet är registrerat{outcome}")
-        return routes.see_page("applications.letter", found.id, message)
-    recipients = _list_recipients(found)
-    inside = _inside(found, context)
+        message = routes.message_if_emailed(
+            application, f"Beslutsmeddelandet är registrerat{outcome}"
+        )
+        return routes.redirect_to_page("applications.letter", application.id, message)
+    recipients = _list_recipients(application)
+    unapproved_findings = _list_unapproved_findings(application, context)
     states: set[MailState] = set()
-    if sent:
-        made_at = sent.file_version.created_at
-        states = _mail_states(found, made_at, sent.sent_at or made_at)
+    if sent_letter:
+        created_at = sent_letter.file_version.created_at
+        states = _list_mail_states(application, created_at, sent_letter.sent_at or created_at)
     return render_template(
         "funding/agreements/letter.html",
         version=version,
-        application=found,
+        application=application,
         d=context,
-        row=row,
-        sent=sent,
+        row=decision,
+        sent=sent_letter,
         kept_as_file=MailState.KEPT in states,
         undelivered=not states.isdisjoint(UNDELIVERED_STATES),
-        send_check=_check_send(recipients, is_held_back=bool(inside)),
+        send_check=_check_send(recipients, is_held_back=bool(unapproved_findings)),
         recipients=recipients,
         lacks_court=bool(context["overklagande"]) and not get_charter(session).appeal_court,
-        granting=found.outcome in domain.GRANTED,
-        agreement=queries.agreement(session, found.id),
-        inside=inside,
-        let_out_form=LetOutForm(formdata=None),
+        granting=application.outcome in domain.GRANTED,
+        agreement=queries.find_agreement(session, application.id),
+        inside=unapproved_findings,
+        let_out_form=ApproveFindingsForm(formdata=None),
     )
 
 
@@ -98,7 +108,7 @@ def _check_send(recipients: Sequence[notifications.Recipient], *, is_held_back: 
     return check_before_send(db.session(), names_by_address=names)
 
 
-def _mail_states(application: Application, since: datetime, until: datetime) -> set[MailState]:
+def _list_mail_states(application: Application, since: datetime, until: datetime) -> set[MailState]:
     """Return the delivery states of the application's e-mails created in a period.
 
     Without a mail server, a waiting e-mail also counts as kept.
@@ -106,139 +116,157 @@ def _mail_states(application: Application, since: datetime, until: datetime) -> 
     messages = outbox.messages_about(
         db.session(), subject_type=notifications.SUBJECT_TYPE, subject_id=application.id
     )
-    states = {outbox.get_status(row).state for row in messages if since <= row.created_at <= until}
+    states = {
+        outbox.get_status(message).state
+        for message in messages
+        if since <= message.created_at <= until
+    }
     if MailState.COMING in states and not settings.settings().smtp_host:
         states.add(MailState.KEPT)
     return states
 
 
-def _finds(application: Application, context: documents.Context) -> list[SensitiveFinding]:
+def _scan_letter(application: Application, context: documents.Context) -> list[SensitiveFinding]:
     place = notifications.get_screening_place(application)
     return list(scan_data(context, place=place, where="Brevet"))
 
 
-def _inside(application: Application, context: documents.Context) -> list[SensitiveFinding]:
-    return screening_queries.list_unapproved_findings(db.session(), _finds(application, context))
+def _list_unapproved_findings(
+    application: Application, context: documents.Context
+) -> list[SensitiveFinding]:
+    return screening_queries.list_unapproved_findings(
+        db.session(), _scan_letter(application, context)
+    )
 
 
-def _let_out(application: Application, context: documents.Context) -> None:
+def _approve_findings(application: Application, context: documents.Context) -> None:
     """Record the posted reason why a letter's sensitive findings may go by plain e-mail."""
-    form = LetOutForm()
+    form = ApproveFindingsForm()
     if form.validate_on_submit():
-        finds, reason = _finds(application, context), form.release_reason.data or ""
+        findings, reason = _scan_letter(application, context), form.release_reason.data or ""
         form.run_service(
-            screening.approve_findings, actor=require_actor(), findings=finds, reason=reason
+            screening.approve_findings, actor=require_actor(), findings=findings, reason=reason
         )
     form.flash_errors()
 
 
-def _letter(application: Application) -> tuple[ApplicationDecision, documents.Context]:
+def _get_letter_or_404(application: Application) -> tuple[ApplicationDecision, documents.Context]:
     try:
-        return letters.letter(db.session(), application)
+        return letters.get_decision_and_letter(db.session(), application)
     except DomainError as error:
         raise NotFound from error
 
 
-@routes.view(f"{routes.ONE}/beslutsmeddelande/word", READ_APPLICATION)
-def letter_document(found: Application, access: Access) -> ViewResponse:
+@routes.application_view(f"{routes.ONE}/beslutsmeddelande/word", READ_APPLICATION)
+def letter_document(application: Application, access: Access) -> ViewResponse:
     """Download the decision letter in Word: as sent, or as a preview for the office."""
-    row, context = _letter(found)
-    sent = ruling_queries.letter(db.session(), row.id)
-    if sent is not None:
-        return routes.stored(sent.file_version)
-    return _as_now(access, kinds.BESLUTSMEDDELANDE, context)
+    decision, context = _get_letter_or_404(application)
+    sent_letter = ruling_queries.find_letter(db.session(), decision.id)
+    if sent_letter is not None:
+        return routes.download_file_or_404(sent_letter.file_version)
+    return _download_preview(access, kinds.BESLUTSMEDDELANDE, context)
 
 
-def _as_now(access: Access, kind: kinds.DocumentKind, context: documents.Context) -> ViewResponse:
+def _download_preview(
+    access: Access, kind: kinds.DocumentKind, context: documents.Context
+) -> ViewResponse:
     """Render an unsent document for download; 404 for anyone but the office."""
     if not require_actor().may(HANDLE_APPLICATION, access):
         raise NotFound
-    return routes.filled(kind, context)
+    return routes.render_and_download(kind, context)
 
 
-def _agreement(application: Application) -> Agreement:
-    return db.or_404(queries.agreement(db.session(), application.id))
+def _get_agreement_or_404(application: Application) -> Agreement:
+    return db.or_404(queries.find_agreement(db.session(), application.id))
 
 
-@routes.view(_AGREEMENT, HANDLE_APPLICATION, GET_POST)
-def agreement(found: Application, _: Access) -> ViewResponse:
+@routes.application_view(_AGREEMENT, HANDLE_APPLICATION, GET_POST)
+def agreement(application: Application, _: Access) -> ViewResponse:
     """Show the page to begin, edit or read the agreement, depending on its state."""
     session = db.session()
-    row = queries.agreement(session, found.id)
+    row = queries.find_agreement(session, application.id)
     if row is None:
-        return _begin(found)
+        return _begin_agreement(application)
     if row.state is not AgreementState.DRAFT:
         if "version" in request.form:
             raise DomainError("agreement.not_draft")
-        return _reading(found, row)
-    form = agreement_form(
-        services.terms_of(row),
-        services.granted(session, found),
+        return _render_read_page(application, row)
+    form = build_agreement_form(
+        services.read_terms(row),
+        services.sum_granted_by_year(session, application),
         row.version_id,
-        tailoring.cost_categories(found.form),
+        tailoring.get_form_cost_categories(application.form),
     )
     # The begin button was submitted twice.
     if form.is_submitted() and "version" not in request.form:
-        return routes.see_page("applications.agreement", found.id)
-    act = request.form.get("do", "")
-    if form.is_submitted() and form.add_row(act):
-        return _writing(found, row, form)
-    if form.saves(services.save_agreement, found):
-        return routes.see_page("applications.agreement", found.id, "Överenskommelsen är sparad.")
-    return _writing(found, row, form)
+        return routes.redirect_to_page("applications.agreement", application.id)
+    action = request.form.get("do", "")
+    if form.is_submitted() and form.add_row(action):
+        return _render_edit_page(application, row, form)
+    if form.save_on_submit(services.save_agreement, application):
+        return routes.redirect_to_page(
+            "applications.agreement", application.id, "Överenskommelsen är sparad."
+        )
+    return _render_edit_page(application, row, form)
 
 
-def _begin(application: Application) -> ViewResponse:
+def _begin_agreement(application: Application) -> ViewResponse:
     if request.method == "POST":
         with db.transaction() as session:
             services.begin_agreement(session, actor=require_actor(), application_id=application.id)
-        return routes.see_page("applications.agreement", application.id)
-    may = application.outcome in domain.GRANTED and not application.declined_on
+        return routes.redirect_to_page("applications.agreement", application.id)
+    can_begin = application.outcome in domain.GRANTED and not application.declined_on
     return render_template(
-        "funding/agreements/agreement_begin.html", application=application, may=may
+        "funding/agreements/agreement_begin.html", application=application, may=can_begin
     )
 
 
-def _writing(application: Application, row: Agreement, form: AgreementForm) -> ViewResponse:
+def _render_edit_page(
+    application: Application, agreement: Agreement, form: AgreementForm
+) -> ViewResponse:
     session = db.session()
-    faults = [] if form.is_submitted() else services.faults(session, application, row)
-    effect = ruling_queries.effect(session, application.id)
+    errors = (
+        [] if form.is_submitted() else services.check_agreement(session, application, agreement)
+    )
+    effect = ruling_queries.find_decision_with_paragraph(session, application.id)
     recipients = _list_recipients(application)
-    inside = _inside(application, services.agreement_context(session, application, row))
+    unapproved_findings = _list_unapproved_findings(
+        application, services.get_agreement_context(session, application, agreement)
+    )
     return form.render(
         "funding/agreements/agreement.html",
         clauses=ruling_queries.get_clauses(*effect) if effect else (),
         application=application,
-        granted=services.granted(session, application),
-        comparison=ruling_queries.comparison(session, application),
+        granted=services.sum_granted_by_year(session, application),
+        comparison=ruling_queries.build_comparison(session, application),
         sums=form.to_terms().budget.by_period(),
-        planned=sum(one.ore for one in form.to_terms().payments),
-        faults=[format_error(fault) for fault in faults],
-        inside=inside,
+        planned=sum(payment.ore for payment in form.to_terms().payments),
+        faults=[format_error(error) for error in errors],
+        inside=unapproved_findings,
         recipients=recipients,
-        send_check=_check_send(recipients, is_held_back=bool(inside)),
-        let_out_form=LetOutForm(formdata=None),
+        send_check=_check_send(recipients, is_held_back=bool(unapproved_findings)),
+        let_out_form=ApproveFindingsForm(formdata=None),
     )
 
 
-def _reading(application: Application, row: Agreement) -> ViewResponse:
-    initiative = initiative_routes.initiative_link(
+def _render_read_page(application: Application, agreement: Agreement) -> ViewResponse:
+    initiative = initiative_routes.build_initiative_link(
         db.session(), application.extends_id or application.id, require_actor()
     )
-    mail: set[MailState] = set()
-    if row.state is AgreementState.OFFERED and row.file_version:
-        made_at = row.file_version.created_at
-        offered_at = queries.find_offered_at(db.session(), row)
-        mail = _mail_states(application, made_at, offered_at or made_at)
+    mail_states: set[MailState] = set()
+    if agreement.state is AgreementState.OFFERED and agreement.file_version:
+        created_at = agreement.file_version.created_at
+        offered_at = queries.find_offered_at(db.session(), agreement)
+        mail_states = _list_mail_states(application, created_at, offered_at or created_at)
     return render_template(
         "funding/agreements/agreement_read.html",
-        mailed=bool(mail),
-        kept_as_file=MailState.KEPT in mail,
-        undelivered=not mail.isdisjoint(UNDELIVERED_STATES),
+        mailed=bool(mail_states),
+        kept_as_file=MailState.KEPT in mail_states,
+        undelivered=not mail_states.isdisjoint(UNDELIVERED_STATES),
         application=application,
-        agreement=row,
-        d=services.agreement_context(db.session(), application, row),
-        replaced_by=in_force.replaced_by(db.session(), application),
+        agreement=agreement,
+        d=services.get_agreement_context(db.session(), application, agreement),
+        replaced_by=in_force.find_replacing_change(db.session(), application),
         revision_cause=ruling_queries.get_cause_since_signing(db.session(), application.id),
         states=AgreementState,
         initiative=initiative,
@@ -260,83 +288,94 @@ _STEPS: dict[str, tuple[Callable[..., Agreement], str, str]] = {
 }
 
 
-@routes.view(f"{_AGREEMENT}/steg", HANDLE_APPLICATION, routes.POST)
-def agreement_step(found: Application, _: Access) -> ViewResponse:
+@routes.application_view(f"{_AGREEMENT}/steg", HANDLE_APPLICATION, routes.POST)
+def agreement_step(application: Application, _: Access) -> ViewResponse:
     """Offer or recall the agreement, or approve its sensitive findings."""
-    act = request.form.get("do", "")
-    if act == _RELEASE:
-        context = services.agreement_context(db.session(), found, _agreement(found))
-        _let_out(found, context)
-        return routes.see_page("applications.agreement", found.id)
-    if act not in _STEPS:
+    action = request.form.get("do", "")
+    if action == _RELEASE:
+        context = services.get_agreement_context(
+            db.session(), application, _get_agreement_or_404(application)
+        )
+        _approve_findings(application, context)
+        return routes.redirect_to_page("applications.agreement", application.id)
+    if action not in _STEPS:
         raise NotFound
-    if act == "offer" and VersionForm(version=_agreement(found).version_id).is_stale():
-        return routes.see_page("applications.agreement", found.id)
-    step, with_server, without_server = _STEPS[act]
+    if (
+        action == "offer"
+        and VersionForm(version=_get_agreement_or_404(application).version_id).is_stale()
+    ):
+        return routes.redirect_to_page("applications.agreement", application.id)
+    service, with_server, without_server = _STEPS[action]
     message = with_server if settings.settings().smtp_host else without_server
     with db.transaction() as session:
-        step(session, actor=require_actor(), application_id=found.id)
-    return routes.see_page("applications.agreement", found.id, routes.if_sent(found, message))
-
-
-@routes.view(f"{_AGREEMENT}/lat-falla", HANDLE_APPLICATION, GET_POST)
-def give_up_agreement(found: Application, _: Access) -> ViewResponse:
-    """Ask for confirmation, then void the unsigned agreement."""
-    row = _agreement(found)
-    if row.state is AgreementState.SIGNED:
-        return routes.see_page("applications.agreement", found.id)
-    if request.method == "GET":
-        page = "funding/agreements/agreement_give_up.html"
-        offered = row.state is AgreementState.OFFERED
-        return render_template(page, application=found, offered=offered)
-    with db.transaction() as session:
-        services.give_up_agreement(session, actor=require_actor(), application_id=found.id)
-    told = "Överenskommelsen är makulerad. En ny kan skrivas när parterna är överens."
-    return routes.see_page("applications.agreement", found.id, told)
-
-
-@routes.view(f"{_AGREEMENT}/underskrift", HANDLE_APPLICATION, GET_POST)
-def sign_agreement(found: Application, _: Access) -> ViewResponse:
-    """Register that both parties have signed; the initiative exists from then on (rule AGR)."""
-    if _agreement(found).state is not AgreementState.OFFERED:
-        return routes.see_page("applications.agreement", found.id)
-    form = SigningForm(version=_agreement(found).version_id)
-    if form.run_on_submit(_sign, application_id=found.id):
-        told = "Överenskommelsen är undertecknad, och insatsen finns under Insatser."
-        if found.extends_id:
-            told = "Överenskommelsen är undertecknad, och ändringen gäller."
-        return routes.see_page("applications.agreement", found.id, told)
-    return form.render("funding/agreements/agreement_sign.html", application=found)
-
-
-def _sign(
-    session: Session, /, *, actor: Actor, application_id: int, file: Any, **signed: Any
-) -> None:
-    signed |= {
-        "filename": getattr(file, "filename", "") or "",
-        "content": file.read() if file else b"",
-    }
-    services.sign_agreement(session, actor=actor, application_id=application_id, **signed)
-    initiative = initiative_routes.initiative_link(session, application_id, actor)
-    if initiative is None:
-        raise RuntimeError(f"The signed application {application_id} has no initiative to link to")
-    page = settings.absolute_url(initiative.href)
-    welcome_owner(
-        session, actor=actor, application_id=application_id, link_of=routes.login_link, page=page
+        service(session, actor=require_actor(), application_id=application.id)
+    return routes.redirect_to_page(
+        "applications.agreement", application.id, routes.message_if_emailed(application, message)
     )
 
 
-@routes.view(f"{_AGREEMENT}/word", READ_APPLICATION)
-def agreement_document(found: Application, access: Access) -> ViewResponse:
+@routes.application_view(f"{_AGREEMENT}/lat-falla", HANDLE_APPLICATION, GET_POST)
+def give_up_agreement(application: Application, _: Access) -> ViewResponse:
+    """Ask for confirmation, then void the unsigned agreement."""
+    agreement = _get_agreement_or_404(application)
+    if agreement.state is AgreementState.SIGNED:
+        return routes.redirect_to_page("applications.agreement", application.id)
+    if request.method == "GET":
+        template = "funding/agreements/agreement_give_up.html"
+        is_offered = agreement.state is AgreementState.OFFERED
+        return render_template(template, application=application, offered=is_offered)
+    with db.transaction() as session:
+        services.give_up_agreement(session, actor=require_actor(), application_id=application.id)
+    message = "Överenskommelsen är makulerad. En ny kan skrivas när parterna är överens."
+    return routes.redirect_to_page("applications.agreement", application.id, message)
+
+
+@routes.application_view(f"{_AGREEMENT}/underskrift", HANDLE_APPLICATION, GET_POST)
+def sign_agreement(application: Application, _: Access) -> ViewResponse:
+    """Register that both parties have signed; the initiative exists from then on (rule AGR)."""
+    if _get_agreement_or_404(application).state is not AgreementState.OFFERED:
+        return routes.redirect_to_page("applications.agreement", application.id)
+    form = SigningForm(version=_get_agreement_or_404(application).version_id)
+    if form.run_on_submit(_sign_and_notify_owner, application_id=application.id):
+        message = "Överenskommelsen är undertecknad, och insatsen finns under Insatser."
+        if application.extends_id:
+            message = "Överenskommelsen är undertecknad, och ändringen gäller."
+        return routes.redirect_to_page("applications.agreement", application.id, message)
+    return form.render("funding/agreements/agreement_sign.html", application=application)
+
+
+def _sign_and_notify_owner(
+    session: Session, /, *, actor: Actor, application_id: int, file: Any, **signing_args: Any
+) -> None:
+    signing_args |= {
+        "filename": getattr(file, "filename", "") or "",
+        "content": file.read() if file else b"",
+    }
+    services.sign_agreement(session, actor=actor, application_id=application_id, **signing_args)
+    initiative = initiative_routes.build_initiative_link(session, application_id, actor)
+    if initiative is None:
+        raise RuntimeError(f"The signed application {application_id} has no initiative to link to")
+    initiative_url = settings.absolute_url(initiative.href)
+    welcome_owner(
+        session,
+        actor=actor,
+        application_id=application_id,
+        build_login_link=routes.build_invitation_url,
+        initiative_url=initiative_url,
+    )
+
+
+@routes.application_view(f"{_AGREEMENT}/word", READ_APPLICATION)
+def agreement_document(application: Application, access: Access) -> ViewResponse:
     """Download the agreement in Word: as offered, or for the office the draft."""
-    row = _agreement(found)
-    if row.state is not AgreementState.DRAFT and row.file_version is not None:
-        return routes.stored(row.file_version)
-    context = services.agreement_context(db.session(), found, row)
-    return _as_now(access, kinds.OVERENSKOMMELSE, context)
+    agreement = _get_agreement_or_404(application)
+    if agreement.state is not AgreementState.DRAFT and agreement.file_version is not None:
+        return routes.download_file_or_404(agreement.file_version)
+    context = services.get_agreement_context(db.session(), application, agreement)
+    return _download_preview(access, kinds.OVERENSKOMMELSE, context)
 
 
-@routes.view(f"{_AGREEMENT}/undertecknad", READ_APPLICATION)
-def signed_document(found: Application, _: Access) -> ViewResponse:
+@routes.application_view(f"{_AGREEMENT}/undertecknad", READ_APPLICATION)
+def signed_document(application: Application, _: Access) -> ViewResponse:
     """Download the scan of the signed agreement."""
-    return routes.stored(_agreement(found).signed_file)
+    return routes.download_file_or_404(_get_agreement_or_404(application).signed_file)

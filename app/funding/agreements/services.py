@@ -23,7 +23,7 @@ from app.funding.agreements.domain import (
     AgreementState,
     SignedBy,
     Terms,
-    granted_lines,
+    sum_granted_lines,
 )
 from app.funding.agreements.models import Agreement, AgreementPayment, AgreementReport
 from app.funding.agreements.queries import in_force
@@ -33,8 +33,8 @@ from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
 from app.funding.applications.domain import WriterPart, budget
-from app.funding.applications.domain.changes import Change, Line, Topic, below_paid
-from app.funding.applications.domain.changes import by_year as sums_by_year
+from app.funding.applications.domain.changes import Change, Line, Topic, list_lines_below_paid
+from app.funding.applications.domain.changes import sum_by_year as sums_by_year
 from app.funding.applications.models import Application
 from app.funding.applications.notifications import get_screening_place
 from app.funding.applications.services import Colleague
@@ -50,87 +50,104 @@ from app.kernel.text.swedish import capfirst
 from app.meetings.minutes import queries as minutes
 
 
-def granted(session: Session, application: Application) -> dict[int, int]:
+def sum_granted_by_year(session: Session, application: Application) -> dict[int, int]:
     """Return the öre granted per calendar year; for a change, the new totals."""
-    found = Counter(ruling_queries.granted_by_year(session, [application.id]))
+    ore_by_year = Counter(ruling_queries.sum_granted_by_year(session, [application.id]))
     if change := application.form.change:
-        found.update(sums_by_year(change.before.amounts))
-    return {year: ore for year, ore in sorted(found.items()) if ore}
+        ore_by_year.update(sums_by_year(change.before.amounts))
+    return {year: ore for year, ore in sorted(ore_by_year.items()) if ore}
 
 
-def usual_terms(session: Session, application: Application) -> Terms:
+def build_default_terms(session: Session, application: Application) -> Terms:
     """Build a new agreement's initial terms from the decision and the application."""
-    by_year, form = granted(session, application), application.form
+    by_year, form = sum_granted_by_year(session, application), application.form
     starts_on = application.starts_on or clock.today()
     ends_on = application.ends_on or starts_on
-    promised_until = queries.last_report_before(session, application) or date.min
-    people = (
-        application_queries.answers(session, application.id).get("contacts", {}).get("people") or ()
+    last_earlier_report = queries.find_last_earlier_report_day(session, application) or date.min
+    contacts = (
+        application_queries.get_answers(session, application.id).get("contacts", {}).get("people")
+        or ()
     )
-    signatory: dict[str, Any] = next((one for one in people if one.get("role") == "signatory"), {})
-    named = ", ".join(filter(None, (signatory.get("name"), signatory.get("title"))))
+    signatory: dict[str, Any] = next(
+        (contact for contact in contacts if contact.get("role") == "signatory"), {}
+    )
+    signatory_text = ", ".join(filter(None, (signatory.get("name"), signatory.get("title"))))
     if form.change:
-        changed = _changed_terms(session, application, form.change)
-        return replace(changed, owner_signatory=named or changed.owner_signatory)
+        changed = _build_changed_terms(session, application, form.change)
+        return replace(changed, owner_signatory=signatory_text or changed.owner_signatory)
     return Terms(
-        budget=_granted_budget(session, application, by_year),
+        budget=_build_granted_budget(session, application, by_year),
         reports=tuple(
-            one
-            for one in domain.usual_reports(starts_on, ends_on, form.reports)
-            if one.due_on > promised_until
+            report
+            for report in domain.build_default_reports(starts_on, ends_on, form.reports)
+            if report.due_on > last_earlier_report
         ),
-        payments=domain.usual_payments(by_year, starts_on),
+        payments=domain.build_default_payments(by_year, starts_on),
         terms="\n\n".join(
-            filter(None, (_conditions(session, application), form.terms or domain.USUAL_TERMS))
+            filter(
+                None, (_format_conditions(session, application), form.terms or domain.USUAL_TERMS)
+            )
         ),
-        owner_signatory=named,
-        our_signatory=queries.last_signatory(session),
+        owner_signatory=signatory_text,
+        our_signatory=queries.get_last_signatory(session),
     )
 
 
-def _changed_terms(session: Session, application: Application, change: Change) -> Terms:
+def _build_changed_terms(session: Session, application: Application, change: Change) -> Terms:
     """Build the full terms after a change, keeping earlier conditions and moving dates."""
-    now = in_force.in_force(session, application)
-    if now is None:  # It was imported from a file, without its initiative.
+    current = in_force.find_in_force_in_chain(session, application)
+    if current is None:  # It was imported from a file, without its initiative.
         raise DomainError("agreement.no_initiative")
-    before, after = change.before, ruling_queries.after_change(session, application, change)
-    old, today, cancels = now.terms, clock.today(), change.topic is Topic.CANCEL
+    before, after = (
+        change.before,
+        ruling_queries.get_grant_after_change(session, application, change),
+    )
+    old_terms, today, is_cancellation = current.terms, clock.today(), change.topic is Topic.CANCEL
     rhythm = application.form.reports
-    reports = domain.changed_reports(old.reports, before, after, today=today, rhythm=rhythm)
-    texts = (_conditions(session, application), domain.CANCELLING_TERMS if cancels else old.terms)
+    reports = domain.build_changed_reports(
+        old_terms.reports, before, after, today=today, rhythm=rhythm
+    )
+    texts = (
+        _format_conditions(session, application),
+        domain.CANCELLING_TERMS if is_cancellation else old_terms.terms,
+    )
     return Terms(
-        budget=domain.changed_budget(old.budget, after.plus(now.moved_since(change))),
-        reports=() if cancels else reports,
-        payments=domain.changed_payments(old.payments, before, after, today=today),
+        budget=domain.build_changed_budget(
+            old_terms.budget, after.plus(current.moved_since(change))
+        ),
+        reports=() if is_cancellation else reports,
+        payments=domain.build_changed_payments(old_terms.payments, before, after, today=today),
         terms="\n\n".join(filter(None, texts)),
-        owner_signatory=old.owner_signatory,
-        our_signatory=old.our_signatory,
+        owner_signatory=old_terms.owner_signatory,
+        our_signatory=old_terms.our_signatory,
     )
 
 
 def _list_conditions(session: Session, application: Application) -> list[str]:
-    decision = ruling_queries.latest_in_effect(session, application.id)
-    conditions = ruling_queries.ruling_of(decision).conditions if decision else ()
+    decision = ruling_queries.find_decision_in_effect(session, application.id)
+    conditions = ruling_queries.read_ruling(decision).conditions if decision else ()
     return [capfirst(format_as_subclause(condition)) for condition in conditions]
 
 
-def _conditions(session: Session, application: Application) -> str:
+def _format_conditions(session: Session, application: Application) -> str:
     """Format the conditions of the board's ruling as a bulleted list."""
     lines = [f"- {condition}" for condition in _list_conditions(session, application)]
     return "\n".join(["Styrelsens villkor:", *lines]) if lines else ""
 
 
-def _granted_budget(
+def _build_granted_budget(
     session: Session, application: Application, by_year: dict[int, int]
 ) -> budget.ApplicationBudget:
     """Build a budget from the granted lines, as costs that the association pays."""
-    row = ruling_queries.latest_in_effect(session, application.id)
+    decision = ruling_queries.find_decision_in_effect(session, application.id)
     lines: dict[int, tuple[str, dict[str, int]]] = {}
-    for line in row.lines if row else ():
+    for line in decision.lines if decision else ():
         _, amounts = lines.setdefault(line.position, (line.text, {}))
         amounts[str(line.year)] = line.ore
-    applied = budget.budget_of(application_queries.answers(session, application.id).get("budget"))
-    categories = {cost.words: cost.category for cost in applied.costs}
+    applied_budget = budget.read_budget(
+        application_queries.get_answers(session, application.id).get("budget")
+    )
+    categories = {cost.words: cost.category for cost in applied_budget.costs}
     return budget.ApplicationBudget(
         periods=tuple(str(year) for year in sorted(by_year)),
         costs=tuple(
@@ -141,22 +158,26 @@ def _granted_budget(
     )
 
 
-def terms_of(row: Agreement) -> Terms:
+def read_terms(agreement: Agreement) -> Terms:
     """Convert an agreement row to a Terms value."""
     return Terms(
-        budget=budget.budget_of(row.budget),
-        reports=tuple(domain.PlannedReport(one.due_on, one.final) for one in row.reports),
-        payments=tuple(domain.PlannedPayment(one.due_on, one.ore) for one in row.payments),
-        terms=row.terms,
-        owner_signatory=row.owner_signatory,
-        our_signatory=row.our_signatory,
+        budget=budget.read_budget(agreement.budget),
+        reports=tuple(
+            domain.PlannedReport(report.due_on, report.final) for report in agreement.reports
+        ),
+        payments=tuple(
+            domain.PlannedPayment(payment.due_on, payment.ore) for payment in agreement.payments
+        ),
+        terms=agreement.terms,
+        owner_signatory=agreement.owner_signatory,
+        our_signatory=agreement.our_signatory,
     )
 
 
 agreement_signed: Hook[[Session, Actor, domain.SignedAgreement], None] = Hook()
 """Called in the same transaction when an agreement has been signed; initiatives begin here."""
 
-SCANS = frozenset({PDF, JPEG, PNG})
+SCAN_MEDIA_TYPES = frozenset({PDF, JPEG, PNG})
 
 
 def begin_agreement(session: Session, *, actor: Actor, application_id: int) -> Agreement:
@@ -165,28 +186,36 @@ def begin_agreement(session: Session, *, actor: Actor, application_id: int) -> A
     Raises:
         DomainError: ``agreement.not_granted``, ``agreement.exists``.
     """
-    application = application_queries.application(session, application_id)
+    application = application_queries.get_application(session, application_id)
     if application.outcome not in application_domain.GRANTED:
         raise DomainError("agreement.not_granted")
     if application.declined_on:
         raise DomainError("change.declined")
-    if queries.agreement(session, application.id) is not None:
+    if queries.find_agreement(session, application.id) is not None:
         raise DomainError("agreement.exists")
-    number = queries.last_agreement_number(session, application.id) + 1
-    made = Agreement(application=application, number=number, restates=application.topic is not None)
-    write_terms(made, usual_terms(session, application))
-    session.add(made)
-    services.note(session, actor, application, "agreement_begun", "började skriva överenskommelsen")
-    return made
+    number = queries.get_last_agreement_number(session, application.id) + 1
+    agreement = Agreement(
+        application=application, number=number, restates=application.topic is not None
+    )
+    write_terms(agreement, build_default_terms(session, application))
+    session.add(agreement)
+    services.record_audit(
+        session, actor, application, "agreement_begun", "började skriva överenskommelsen"
+    )
+    return agreement
 
 
-def write_terms(row: Agreement, terms: Terms) -> None:
+def write_terms(agreement: Agreement, terms: Terms) -> None:
     """Copy a Terms value onto an agreement row."""
-    row.budget = budget.answers_of(terms.budget)
-    row.terms = terms.terms
-    row.owner_signatory, row.our_signatory = terms.owner_signatory, terms.our_signatory
-    row.reports = [AgreementReport(due_on=one.due_on, final=one.final) for one in terms.reports]
-    row.payments = [AgreementPayment(due_on=one.due_on, ore=one.ore) for one in terms.payments]
+    agreement.budget = budget.serialize_budget(terms.budget)
+    agreement.terms = terms.terms
+    agreement.owner_signatory, agreement.our_signatory = terms.owner_signatory, terms.our_signatory
+    agreement.reports = [
+        AgreementReport(due_on=report.due_on, final=report.final) for report in terms.reports
+    ]
+    agreement.payments = [
+        AgreementPayment(due_on=payment.due_on, ore=payment.ore) for payment in terms.payments
+    ]
 
 
 def save_agreement(
@@ -199,105 +228,121 @@ def save_agreement(
         DomainError: ``agreement.not_draft``, ``agreement.report_twice``, and on ``terms`` (F4).
         EditConflict: when somebody else saved another text since ``version``.
     """
-    row = db.or_404(queries.agreement(session, application_id))
-    if row.state is not AgreementState.DRAFT:
+    agreement = db.or_404(queries.find_agreement(session, application_id))
+    if agreement.state is not AgreementState.DRAFT:
         raise DomainError("agreement.not_draft")
-    services.refuse_personal_numbers(
-        session, get_screening_place(row.application), services.IN_DECISION, terms=terms.terms
+    services.require_no_personal_numbers(
+        session, get_screening_place(agreement.application), services.IN_DECISION, terms=terms.terms
     )
     days = [report.due_on for report in terms.reports]
     if len(set(days)) < len(days):
         raise DomainError("agreement.report_twice", field="reports")
-    if terms_of(row) == terms:
-        return row
-    fields = [("terms", "Villkor", terms.terms, row.terms)]
-    editing.ensure_current(session, row, version=version, fields=fields)
-    row.reports, row.payments = [], []
+    if read_terms(agreement) == terms:
+        return agreement
+    fields = [("terms", "Villkor", terms.terms, agreement.terms)]
+    editing.ensure_current(session, agreement, version=version, fields=fields)
+    agreement.reports, agreement.payments = [], []
     session.flush()  # the old rows leave before the new ones take their places
-    write_terms(row, terms)
-    flag_modified(row, "terms")  # other reports or payments alone are a new version too
-    services.note(session, actor, row.application, "agreement_saved", "skrev i överenskommelsen")
-    return row
+    write_terms(agreement, terms)
+    flag_modified(agreement, "terms")  # other reports or payments alone are a new version too
+    services.record_audit(
+        session, actor, agreement.application, "agreement_saved", "skrev i överenskommelsen"
+    )
+    return agreement
 
 
-def faults(session: Session, application: Application, row: Agreement) -> list[DomainError]:
+def check_agreement(
+    session: Session, application: Application, agreement: Agreement
+) -> list[DomainError]:
     """Return the errors that keep the agreement from being offered, each with its field."""
-    of_decision = [
-        *overdrawn(session, row),
-        *_against_paragraph(session, row),
-        *_list_missing_conditions(session, row),
+    decision_errors = [
+        *check_not_below_paid(session, agreement),
+        *_check_lines_match_decision(session, agreement),
+        *_list_missing_conditions(session, agreement),
     ]
-    return of_decision + domain.shortcomings(
-        terms_of(row),
-        granted=granted(session, application),
+    return decision_errors + domain.check_terms(
+        read_terms(agreement),
+        granted=sum_granted_by_year(session, application),
         starts_on=application.starts_on or clock.today(),
-        goes_on=application.extends_id is not None and application.topic in {None, Topic.CANCEL},
+        continues_earlier=application.extends_id is not None
+        and application.topic in {None, Topic.CANCEL},
     )
 
 
-def overdrawn(session: Session, row: Agreement) -> list[DomainError]:
+def check_not_below_paid(session: Session, agreement: Agreement) -> list[DomainError]:
     """Return an error per line that a change would leave below what is paid (rule CHANGE)."""
-    change = row.application.form.change
-    now = in_force.in_force(session, row.application) if change else None
-    if not (change and now):
+    change = agreement.application.form.change
+    current = in_force.find_in_force_in_chain(session, agreement.application) if change else None
+    if not (change and current):
         return []
-    after = ruling_queries.after_change(session, row.application, change)
-    below = below_paid(change.before.amounts, after.amounts, now.least(change, after))
-    return [DomainError("change.paid", **details) for details in below]
+    after = ruling_queries.get_grant_after_change(session, agreement.application, change)
+    shortfalls = list_lines_below_paid(
+        change.before.amounts, after.amounts, current.compute_minimum_amounts(change, after)
+    )
+    return [DomainError("change.paid", **details) for details in shortfalls]
 
 
-def _lines(row: Agreement) -> dict[Line, int]:
-    return {(one.text, one.year): one.ore for one in granted_lines([budget.budget_of(row.budget)])}
+def _map_ore_by_line(agreement: Agreement) -> dict[Line, int]:
+    return {
+        (line.text, line.year): line.ore
+        for line in sum_granted_lines([budget.read_budget(agreement.budget)])
+    }
 
 
-def _against_paragraph(session: Session, row: Agreement) -> list[DomainError]:
+def _check_lines_match_decision(session: Session, agreement: Agreement) -> list[DomainError]:
     """Return an error per budget line that differs from the § and the office's moves."""
-    written = _lines(row)
+    budgeted_lines = _map_ore_by_line(agreement)
     return [
         DomainError("agreement.line", text=text, year=year, decided=money.format_kronor(ore))
-        for (text, year), ore in _get_decided_lines(session, row.application).items()
-        if written.get((text, year)) != ore
+        for (text, year), ore in _get_decided_lines(session, agreement.application).items()
+        if budgeted_lines.get((text, year)) != ore
     ]
 
 
 def _get_decided_lines(session: Session, application: Application) -> Mapping[Line, int]:
     """Return the öre per line that the § decided; empty if it does not divide the amount."""
     if change := application.form.change:
-        after = ruling_queries.after_change(session, application, change)
-        return after.plus(_moved_since(session, application)).amounts
-    decision = ruling_queries.latest_in_effect(session, application.id)
-    if decision is None or not ruling_queries.ruling_of(decision).divides_amount:
+        after = ruling_queries.get_grant_after_change(session, application, change)
+        return after.plus(_get_moves_since_change(session, application)).amounts
+    decision = ruling_queries.find_decision_in_effect(session, application.id)
+    if decision is None or not ruling_queries.read_ruling(decision).divides_amount:
         return {}
-    lines = granted_lines([_granted_budget(session, application, {})])
+    lines = sum_granted_lines([_build_granted_budget(session, application, {})])
     return {(line.text, line.year): line.ore for line in lines}
 
 
-def _list_missing_conditions(session: Session, row: Agreement) -> list[DomainError]:
-    terms = " ".join(row.terms.split()).casefold()
+def _list_missing_conditions(session: Session, agreement: Agreement) -> list[DomainError]:
+    terms = " ".join(agreement.terms.split()).casefold()
     return [
         DomainError("agreement.condition_missing", field="terms", condition=condition)
-        for condition in _list_conditions(session, row.application)
+        for condition in _list_conditions(session, agreement.application)
         if condition.casefold() not in terms
     ]
 
 
-def _moved_since(session: Session, application: Application) -> dict[Line, int]:
+def _get_moves_since_change(session: Session, application: Application) -> dict[Line, int]:
     """Return the office's budget moves since a change was begun; the § does not list them."""
     change = application.form.change
-    now = in_force.in_force(session, application) if change else None
-    return now.moved_since(change) if change and now else {}
+    current = in_force.find_in_force_in_chain(session, application) if change else None
+    return current.moved_since(change) if change and current else {}
 
 
-def agreement_context(session: Session, application: Application, row: Agreement) -> Context:
+def get_agreement_context(
+    session: Session, application: Application, agreement: Agreement
+) -> Context:
     """Return the agreement's template data: as offered, or built from the current draft."""
-    if row.state is not AgreementState.DRAFT and row.file_version and row.file_version.data:
-        return row.file_version.data
-    return agreement_documents.agreement_context(
+    if (
+        agreement.state is not AgreementState.DRAFT
+        and agreement.file_version
+        and agreement.file_version.data
+    ):
+        return agreement.file_version.data
+    return agreement_documents.build_agreement_context(
         session,
         application,
-        terms_of(row),
-        granted(session, application),
-        _moved_since(session, application),
+        read_terms(agreement),
+        sum_granted_by_year(session, application),
+        _get_moves_since_change(session, application),
     )
 
 
@@ -308,37 +353,37 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         NotFound: when there is none.
         DomainError: the first thing that does not add up; what the agreement's machine says no to.
     """
-    row = db.or_404(queries.agreement(session, application_id))
-    application = row.application
-    AGREEMENT_MACHINE.next_state(row.state, AgreementEvent.OFFER, None)
-    for fault in faults(session, application, row):
-        raise fault
-    context = agreement_context(session, application, row)
-    file = row.file_version = files.render_and_store(
+    agreement = db.or_404(queries.find_agreement(session, application_id))
+    application = agreement.application
+    AGREEMENT_MACHINE.next_state(agreement.state, AgreementEvent.OFFER, None)
+    for error in check_agreement(session, application, agreement):
+        raise error
+    context = get_agreement_context(session, application, agreement)
+    file = agreement.file_version = files.render_and_store(
         session,
         kinds.OVERENSKOMMELSE,
         context,
         actor=actor,
-        filename=application_documents.board_filename(context),
+        filename=application_documents.build_filename(context),
         title=f"Överenskommelse, {application.name}",
-        after=row.file_version,
+        after=agreement.file_version,
     )
-    address = organisation.get_association(session).email
+    association_email = organisation.get_association(session).email
     attachments = notifications.screen_attachment(session, application, file)
     email = render_email(
         "funding/agreements/email/offer.txt",
         application=application,
-        address=address,
+        address=association_email,
         attachments=attachments,
     )
     mailed = notifications.queue_emails(session, application, email, attachments=attachments)
     content = "Överenskommelse för underskrift"
-    services.put_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
-    sentence = "skickade överenskommelsen för underskrift"
+    services.register_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
+    log_text = "skickade överenskommelsen för underskrift"
     if not (mailed and settings().smtp_host):
-        sentence = "registrerade överenskommelsen för underskrift, utan att någon e-post gick i väg"
-    _step(session, actor, row, AgreementEvent.OFFER, "offered", sentence)
-    return row
+        log_text = "registrerade överenskommelsen för underskrift, utan att någon e-post gick i väg"
+    _apply_event(session, actor, agreement, AgreementEvent.OFFER, "offered", log_text)
+    return agreement
 
 
 def recall_agreement(session: Session, *, actor: Actor | None, application_id: int) -> Agreement:
@@ -350,11 +395,11 @@ def recall_agreement(session: Session, *, actor: Actor | None, application_id: i
         NotFound: when there is none.
         DomainError: when it is not offered.
     """
-    row = db.or_404(queries.agreement(session, application_id))
-    sentence = "återkallade överenskommelsen för att ändra den"
-    _step(session, actor, row, AgreementEvent.RECALL, "recalled", sentence)
-    _mail(session, row.application, new_one_follows=True)
-    return row
+    agreement = db.or_404(queries.find_agreement(session, application_id))
+    log_text = "återkallade överenskommelsen för att ändra den"
+    _apply_event(session, actor, agreement, AgreementEvent.RECALL, "recalled", log_text)
+    _notify_offer_recalled(session, agreement.application, new_one_follows=True)
+    return agreement
 
 
 def give_up_agreement(session: Session, *, actor: Actor | None, application_id: int) -> Agreement:
@@ -366,15 +411,17 @@ def give_up_agreement(session: Session, *, actor: Actor | None, application_id: 
         NotFound: when there is none.
         DomainError: when it has been signed.
     """
-    row = db.or_404(queries.agreement(session, application_id))
-    offered = row.state is AgreementState.OFFERED
-    _step(session, actor, row, AgreementEvent.GIVE_UP, "given_up", "makulerade överenskommelsen")
-    if offered:
-        _mail(session, row.application, new_one_follows=False)
-    return row
+    agreement = db.or_404(queries.find_agreement(session, application_id))
+    was_offered = agreement.state is AgreementState.OFFERED
+    _apply_event(
+        session, actor, agreement, AgreementEvent.GIVE_UP, "given_up", "makulerade överenskommelsen"
+    )
+    if was_offered:
+        _notify_offer_recalled(session, agreement.application, new_one_follows=False)
+    return agreement
 
 
-def withdraw_unsigned(
+def withdraw_unsigned_agreement(
     session: Session, actor: Actor | None, application: Application, *, keep_draft: bool
 ) -> None:
     """Void or recall an unsigned agreement that was written for a superseded decision.
@@ -382,7 +429,7 @@ def withdraw_unsigned(
     ``keep_draft``: its amounts and conditions still apply, and only the § that it cites has
     changed.
     """
-    agreement = queries.agreement(session, application.id)
+    agreement = queries.find_agreement(session, application.id)
     if agreement is None or agreement.state is AgreementState.SIGNED:
         return
     if not keep_draft:
@@ -400,7 +447,9 @@ def set_cuts(session: Session, agreement: Agreement, cuts: Mapping[Line, int]) -
     session.flush()
 
 
-def _mail(session: Session, application: Application, *, new_one_follows: bool) -> None:
+def _notify_offer_recalled(
+    session: Session, application: Application, *, new_one_follows: bool
+) -> None:
     """E-mail the owner's side that the offered agreement must not be signed."""
     email = render_email(
         "funding/agreements/email/recalled.txt",
@@ -427,53 +476,55 @@ def sign_agreement(
         DomainError: on ``signed_on`` or ``file``; when it is not offered; what those who
             subscribe to :data:`agreement_signed` say no to.
     """
-    row = db.or_404(queries.agreement(session, application_id))
-    application = row.application
-    AGREEMENT_MACHINE.next_state(row.state, AgreementEvent.SIGN, None)
-    _check_signing(application, signed_on)
+    agreement = db.or_404(queries.find_agreement(session, application_id))
+    application = agreement.application
+    AGREEMENT_MACHINE.next_state(agreement.state, AgreementEvent.SIGN, None)
+    _validate_signing_date(application, signed_on)
     if minutes.has_locked_ruling(session, [application.case_id]):
         raise DomainError("decision.awaits_signatures")
-    media_type = _scan_type(filename, content)
+    media_type = _validate_scan(filename, content)
     title = f"Undertecknad överenskommelse, {application.name}"
-    file = services.keep_scan(session, actor, title, filename, media_type, content)
+    file = services.store_scan(session, actor, title, filename, media_type, content)
     with session.no_autoflush:  # state and day reach the database together
-        row.signed_on, row.signed_by, row.signed_file = signed_on, signed_by, file
-        sentence = f"registrerade att överenskommelsen undertecknades {signed_on.isoformat()}"
-        _step(session, actor, row, AgreementEvent.SIGN, "signed", sentence)
+        agreement.signed_on, agreement.signed_by, agreement.signed_file = signed_on, signed_by, file
+        log_text = f"registrerade att överenskommelsen undertecknades {signed_on.isoformat()}"
+        _apply_event(session, actor, agreement, AgreementEvent.SIGN, "signed", log_text)
     label = "Undertecknad överenskommelse"
-    services.put_in_case(session, actor, application, RecordDirection.IN, label, [file.id])
-    agreement_signed(session, actor, domain.SignedAgreement(row.id, application.id, signed_on))
+    services.register_in_case(session, actor, application, RecordDirection.IN, label, [file.id])
+    agreement_signed(
+        session, actor, domain.SignedAgreement(agreement.id, application.id, signed_on)
+    )
     if (
         application.state is application_domain.ApplicationState.DECIDED
     ):  # from now on it is an initiative
-        sentence = "avslutade ansökan: överenskommelsen är undertecknad"
-        services.advance(
-            session, actor, application, application_domain.ApplicationEvent.CLOSE, sentence
+        log_text = "avslutade ansökan: överenskommelsen är undertecknad"
+        services.advance_application(
+            session, actor, application, application_domain.ApplicationEvent.CLOSE, log_text
         )
     if application.topic is Topic.OWNER:
         _release_old_owner(session, application)
-    return row
+    return agreement
 
 
 def _release_old_owner(session: Session, application: Application) -> None:
     """E-mail the old owner that the handover is done, and mark its writers as former."""
     email = render_email("funding/agreements/email/owner_changed.txt", application=application)
     notifications.queue_emails(session, application, email)
-    for one in application_queries.collaborators(session, application.id):
-        one.part = application_domain.WriterPart.FORMER
+    for collaborator in application_queries.list_collaborators(session, application.id):
+        collaborator.part = application_domain.WriterPart.FORMER
     session.flush()
 
 
-def _scan_type(filename: str, content: bytes) -> str:
+def _validate_scan(filename: str, content: bytes) -> str:
     if not content:
         raise DomainError("agreement.no_scan", field="file")
     media_type = files.validate_upload(filename, content)
-    if media_type not in SCANS:
+    if media_type not in SCAN_MEDIA_TYPES:
         raise DomainError("agreement.scan_kind", field="file")
     return media_type
 
 
-def _check_signing(application: Application, signed_on: date) -> None:
+def _validate_signing_date(application: Application, signed_on: date) -> None:
     if signed_on > clock.today():
         raise DomainError("agreement.signed_in_future", field="signed_on")
     decided_on = application.decided_on
@@ -482,21 +533,28 @@ def _check_signing(application: Application, signed_on: date) -> None:
         raise DomainError("agreement.signed_too_early", field="signed_on", day=day)
 
 
-def _step(
+def _apply_event(
     session: Session,
     actor: Actor | None,
-    row: Agreement,
+    agreement: Agreement,
     event: AgreementEvent,
-    done: str,
-    sentence: str,
+    log_suffix: str,
+    log_text: str,
 ) -> None:
     """Apply an event to the agreement's state, and log it on the application too."""
-    audit_log.Transitioner(AGREEMENT_MACHINE)(session, actor, row, event, sentence)
-    services.note(session, actor, row.application, f"agreement_{done}", sentence)
+    audit_log.Transitioner(AGREEMENT_MACHINE)(session, actor, agreement, event, log_text)
+    services.record_audit(
+        session, actor, agreement.application, f"agreement_{log_suffix}", log_text
+    )
 
 
 def welcome_owner(
-    session: Session, *, actor: Actor, application_id: int, link_of: Callable[[str], str], page: str
+    session: Session,
+    *,
+    actor: Actor,
+    application_id: int,
+    build_login_link: Callable[[str], str],
+    initiative_url: str,
 ) -> None:
     """E-mail the owner that the agreement is in force, with a link to the initiative.
 
@@ -505,16 +563,18 @@ def welcome_owner(
     Raises:
         DomainError: ``application.login_closed``.
     """
-    application = application_queries.application(session, application_id)
-    takes_over = application.topic is Topic.OWNER
-    named = notifications.list_contacts(session, application) if takes_over else []
-    for one in {one.email.lower(): one for one in named}.values():
-        if services.is_office_address(session, one.email):
+    application = application_queries.get_application(session, application_id)
+    is_owner_change = application.topic is Topic.OWNER
+    new_contacts = notifications.list_contacts(session, application) if is_owner_change else []
+    for contact in {contact.email.lower(): contact for contact in new_contacts}.values():
+        if services.is_office_address(session, contact.email):
             continue
-        given, _, family = one.name.rpartition(" ")
-        colleague = Colleague(given, family, one.email)
-        person = services.let_in(session, actor=actor, colleague=colleague, link_of=link_of)
-        services.add(session, actor, application, person, WriterPart.SUBMIT)
+        given_name, _, family_name = contact.name.rpartition(" ")
+        colleague = Colleague(given_name, family_name, contact.email)
+        person = services.ensure_applicant_login(
+            session, actor=actor, colleague=colleague, link_of=build_login_link
+        )
+        services.add_collaborator(session, actor, application, person, WriterPart.SUBMIT)
     if application.topic is Topic.CANCEL:
         email = render_email(
             "funding/agreements/email/initiative_cancelled.txt", application=application
@@ -523,7 +583,7 @@ def welcome_owner(
         email = render_email(
             "funding/agreements/email/signed.txt",
             application=application,
-            takes_over=takes_over,
-            link=page,
+            takes_over=is_owner_change,
+            link=initiative_url,
         )
     notifications.queue_emails(session, application, email)

@@ -14,35 +14,41 @@ from app.kernel.core import clock
 Context = dict[str, Any]
 
 
-def head(
-    session: Session, kind: str, heading: str, number: str, *, by: str = "", day: date | None = None
+def build_header(
+    session: Session,
+    kind: str,
+    heading: str,
+    case_number: str,
+    *,
+    issuer: str = "",
+    day: date | None = None,
 ) -> Context:
     """Build a document's header data; issuer and date default to the office and today."""
     return {
         "forbund": build_letterhead(get_association(session)),
         "dokumenttyp": kind,
-        "organ": by or "Kansliet",
+        "organ": issuer or "Kansliet",
         "datum": (day or clock.today()).isoformat(),
-        "dnr": number,
+        "dnr": case_number,
         "rubrik": heading,
     }
 
 
-def labelled(rows: Iterable[tuple[str, str]]) -> list[dict[str, str]]:
+def build_labelled_rows(rows: Iterable[tuple[str, str]]) -> list[dict[str, str]]:
     """Build label and text rows for a template, omitting those without text."""
     return [{"etikett": label, "text": text} for label, text in rows if text]
 
 
-def numbered(cells: Sequence[str]) -> dict[str, str]:
+def number_cells(cells: Sequence[str]) -> dict[str, str]:
     """Key a row's cells as k1, k2, … for a template."""
     return {f"k{number}": cell for number, cell in enumerate(cells, start=1)}
 
 
-def table(heads: Sequence[str], rows: Iterable[Sequence[str]]) -> Context:
+def build_table(headings: Sequence[str], rows: Iterable[Sequence[str]]) -> Context:
     """Build a template table from headings and rows."""
-    return {**numbered(heads), "rader": [numbered(row) for row in rows]}
+    return {**number_cells(headings), "rader": [number_cells(row) for row in rows]}
 
 
-def board_filename(context: Context) -> str:
+def build_filename(context: Context) -> str:
     """Build a document's file name, such as "Beslutsmeddelande Vägen vidare.docx"."""
     return f"{context['dokumenttyp']} {clean_filename_part(context['insats'])}".strip() + ".docx"

@@ -25,15 +25,17 @@ from app.funding.applications import domain
 from app.funding.applications.domain import calls, changes, opinions, tailoring
 from app.funding.applications.domain.calls import CallDays, CallState
 from app.funding.applications.domain.form import LATEST_FORM
-from app.funding.applications.domain.opinions import Tally, Voice
+from app.funding.applications.domain.opinions import CountedOpinion, Tally
 from app.kernel.database.append_only import REDACTED, append_only, freeze_once_set
 from app.kernel.database.db import Base, enum_check
 
 
-def one_at_a_time(name: str, where: str) -> Index:
+def unique_per_application(name: str, where: str) -> Index:
     """Build a partial unique index: one row per application may match the condition."""
-    one = text(where)
-    return Index(name, "application_id", unique=True, sqlite_where=one, postgresql_where=one)
+    condition = text(where)
+    return Index(
+        name, "application_id", unique=True, sqlite_where=condition, postgresql_where=condition
+    )
 
 
 class Call(Base):
@@ -61,12 +63,12 @@ class Call(Base):
     @property
     def form(self) -> tailoring.TailoredForm:
         """The form that applications begun now will get."""
-        return tailoring.read(LATEST_FORM, self.own_form)
+        return tailoring.deserialize_form(LATEST_FORM, self.own_form)
 
     def state_on(self, day: date) -> CallState:
         """Return the call's state on a date."""
         days = CallDays(self.opens_on, self.closes_on, self.published_at is not None)
-        return calls.call_state(days, day)
+        return calls.compute_call_state(days, day)
 
 
 class Application(Base):
@@ -156,7 +158,7 @@ class Application(Base):
     @property
     def form(self) -> tailoring.TailoredForm:
         """Return the questions that it answers."""
-        return tailoring.read(self.form_version, self.own_form)
+        return tailoring.deserialize_form(self.form_version, self.own_form)
 
     @property
     def topic(self) -> changes.Topic | None:
@@ -193,17 +195,17 @@ class Application(Base):
     @property
     def title(self) -> str:
         """The name, with a change's topic added to distinguish it from the original."""
-        return changes.title_of(self.name, self.topic) or "Ansökan utan namn"
+        return changes.format_title(self.name, self.topic) or "Ansökan utan namn"
 
     @property
     def about(self) -> str:
         """Return what headings call it: "Ansökan om förlängning"."""
-        return f"Ansökan om {changes.about_words(self.topic)}"
+        return f"Ansökan om {changes.get_subject_word(self.topic)}"
 
     @property
     def decision_words(self) -> str:
         """The decision's § and date; an imported decision may lack its date."""
-        return domain.cited(self.paragraph_label, self.decided_on)
+        return domain.cite_decision(self.paragraph_label, self.decided_on)
 
     @property
     def decision_cited(self) -> DecisionCited:
@@ -316,7 +318,7 @@ class Submission(Base):
     @property
     def form(self) -> tailoring.TailoredForm:
         """Return the questions that were answered."""
-        return tailoring.read(self.form_version, self.own_form)
+        return tailoring.deserialize_form(self.form_version, self.own_form)
 
 
 append_only(Submission, erasable={"content": REDACTED})  # the name of an erased attachment
@@ -333,7 +335,7 @@ class CompletionRequest(Base):
         CheckConstraint("(answered_at IS NULL) = (answer_number IS NULL)", name="answered_by"),
         CheckConstraint("answer_number > before_number", name="answer_is_later"),
         CheckConstraint("read_at IS NULL OR state = 'answered'", name="read_once_answered"),
-        one_at_a_time("uq_completion_request_open", "state = 'open'"),
+        unique_per_application("uq_completion_request_open", "state = 'open'"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
@@ -408,7 +410,7 @@ class Preparation(Base):
             name="amount_in_part",
         ),
         CheckConstraint("position_ore IS NULL OR position_ore > 0", name="amount_positive"),
-        one_at_a_time("uq_preparation_open", "closed_at IS NULL"),
+        unique_per_application("uq_preparation_open", "closed_at IS NULL"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
@@ -445,13 +447,15 @@ class Preparation(Base):
         return self.meeting.held_on if self.meeting else None
 
     @property
-    def _voices(self) -> list[Voice]:
-        return [Voice(one.state, one.stance, one.ore) for one in self.opinions]
+    def _voices(self) -> list[CountedOpinion]:
+        return [
+            CountedOpinion(opinion.state, opinion.stance, opinion.ore) for opinion in self.opinions
+        ]
 
     @property
     def tally(self) -> Tally:
         """Return the opinions counted."""
-        return opinions.tally(self._voices)
+        return opinions.tally_opinions(self._voices)
 
     @property
     def expects_opinions(self) -> bool:
@@ -474,12 +478,12 @@ class Preparation(Base):
     @property
     def proposed(self) -> tuple[domain.Stance | None, int | None]:
         """Return the position that the opinions point to."""
-        return opinions.proposed_position(self._voices)
+        return opinions.propose_position(self._voices)
 
     @property
     def sentence(self) -> str:
         """The group's position as a Swedish sentence."""
-        return opinions.position_sentence(self.group, self.position, self.position_ore)
+        return opinions.describe_position(self.group, self.position, self.position_ore)
 
     @property
     def by_when(self) -> date | None:

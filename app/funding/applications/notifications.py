@@ -41,7 +41,7 @@ def list_recipients(session: Session, application: Application) -> list[Recipien
     """
     collaborators = [
         Recipient(row.person.name, row.person.email)
-        for row in queries.collaborators(session, application.id)
+        for row in queries.list_collaborators(session, application.id)
     ]
     if application.topic is Topic.OWNER:  # the new owner hears from us when it is granted
         include_contacts = application.awaits_agreement
@@ -54,14 +54,14 @@ def list_recipients(session: Session, application: Application) -> list[Recipien
 
 
 def _list_organisation_address(session: Session, application: Application) -> list[Recipient]:
-    section = queries.section_row(session, application.id, "organisation")
+    section = queries.find_section_row(session, application.id, "organisation")
     email = section.content.get("email") if section else None
     return [Recipient(application.organisation, email, named_only=True)] if email else []
 
 
 def list_contacts(session: Session, application: Application) -> list[Recipient]:
     """List the contact persons that the answers name."""
-    section = queries.section_row(session, application.id, "contacts")
+    section = queries.find_section_row(session, application.id, "contacts")
     people = (section.content.get("people") or ()) if section else ()
     return [
         Recipient(person.get("name") or "", person.get("email") or "", named_only=True)

@@ -17,10 +17,11 @@ from app.kernel.core.actor import (
 )
 
 
-def sees_others(actor: Actor | None, obj: object | None) -> bool:
+def can_see_others_applications(actor: Actor | None, obj: object | None) -> bool:
     """Allow roles that read other people's applications; an applicant sees only her own."""
     return any(
-        holds(actor, obj) for holds in (is_office, is_board, is_preparatory_member, is_auditor)
+        predicate(actor, obj)
+        for predicate in (is_office, is_board, is_preparatory_member, is_auditor)
     )
 
 
@@ -28,7 +29,7 @@ def sees_others(actor: Actor | None, obj: object | None) -> bool:
 group_seat = has_role(Role.MEMBER)
 
 
-def handed_over(actor: Actor | None, obj: object | None) -> bool:
+def is_former_owner(actor: Actor | None, obj: object | None) -> bool:
     """Allow a person who applied for a change of owner that has been signed."""
     return actor is not None and isinstance(obj, Access) and actor.person_id in obj.former
 
@@ -44,34 +45,34 @@ def _has_part(*parts: WriterPart) -> Predicate:
     return allows
 
 
-takes_part = _has_part(WriterPart.COMMENT, WriterPart.WRITE, WriterPart.SUBMIT)
-writes = _has_part(WriterPart.WRITE, WriterPart.SUBMIT)
-leads = _has_part(WriterPart.SUBMIT)  # may invite others and submit
+is_collaborator = _has_part(WriterPart.COMMENT, WriterPart.WRITE, WriterPart.SUBMIT)
+is_writer = _has_part(WriterPart.WRITE, WriterPart.SUBMIT)
+is_submitter = _has_part(WriterPart.SUBMIT)  # may invite others and submit
 
 
-def on_paper(_actor: Actor | None, obj: object | None) -> bool:
+def is_on_paper(_actor: Actor | None, obj: object | None) -> bool:
     """Match an application that the office writes for the applicant."""
     return not isinstance(obj, Access) or obj.on_paper
 
 
-def handed_in(_actor: Actor | None, obj: object | None) -> bool:
+def is_submitted(_actor: Actor | None, obj: object | None) -> bool:
     """Match an application that has been submitted."""
     return not isinstance(obj, Access) or obj.handed_in
 
 
-def before_the_board(_actor: Actor | None, obj: object | None) -> bool:
+def has_reached_board(_actor: Actor | None, obj: object | None) -> bool:
     """Match an application that has been on the board's agenda."""
-    return not isinstance(obj, Access) or obj.state in domain.BOARD_SEES
+    return not isinstance(obj, Access) or obj.state in domain.BOARD_VISIBLE_STATES
 
 
-def in_its_group(actor: Actor | None, obj: object | None) -> bool:
+def is_in_assigned_group(actor: Actor | None, obj: object | None) -> bool:
     """Allow a member of a preparatory group that the application is assigned to."""
     if actor is None or not isinstance(obj, Access):
         return actor is not None
     return any(body_id in obj.body_ids for _, body_id in actor.seats)
 
 
-def sits_in(actor: Actor | None, obj: object | None) -> bool:
+def has_seat_in_body(actor: Actor | None, obj: object | None) -> bool:
     """Allow a person with a seat in the body whose id is ``obj``."""
     if actor is None or not isinstance(obj, int):
         return actor is not None
@@ -85,48 +86,52 @@ SEE_APPLICATIONS = permission(
 # One application; a draft is private to its writers.
 READ_APPLICATION = permission(
     "applications.read",
-    (is_office, handed_in),
-    (is_office, on_paper),
-    takes_part,
-    handed_over,
-    (group_seat, in_its_group, handed_in),
-    (is_board, before_the_board),
-    (is_auditor, handed_in),
+    (is_office, is_submitted),
+    (is_office, is_on_paper),
+    is_collaborator,
+    is_former_owner,
+    (group_seat, is_in_assigned_group, is_submitted),
+    (is_board, has_reached_board),
+    (is_auditor, is_submitted),
 )
 # Begin an application; the office does it for one that came on paper.
 APPLY = permission("applications.apply", is_applicant, is_office)
 # Change the answers, the attachments.
-WRITE_APPLICATION = permission("applications.write", writes, (is_office, on_paper))
+WRITE_APPLICATION = permission("applications.write", is_writer, (is_office, is_on_paper))
 # Remarks between those who write.
-COMMENT_APPLICATION = permission("applications.comment", takes_part, (is_office, on_paper))
+COMMENT_APPLICATION = permission("applications.comment", is_collaborator, (is_office, is_on_paper))
 # Invite colleagues, submit, answer a request for completion, withdraw.
-SUBMIT_APPLICATION = permission("applications.submit", leads, (is_office, on_paper))
+SUBMIT_APPLICATION = permission("applications.submit", is_submitter, (is_office, is_on_paper))
 # Decline a grant; the office does it for an applicant who has declined outside Klubba.
-DECLINE_GRANT = permission("applications.decline", leads, (is_office, handed_in))
+DECLINE_GRANT = permission("applications.decline", is_submitter, (is_office, is_submitted))
 # Register, ask for completion, assign, propose, put on the agenda, letters and agreements.
-HANDLE_APPLICATION = permission("applications.handle", (is_office, handed_in))
+HANDLE_APPLICATION = permission("applications.handle", (is_office, is_submitted))
 # Override a blocking rule; of a draft the office sees only the name (rule F5).
 OVERRULE_APPLICATION = permission("applications.overrule", is_office)
 # Let somebody else answer for an application when its contact has left; of a draft no more is seen.
 REPLACE_CONTACT = permission("applications.replace_contact", is_office)
 # Questions to the office and its answers; of a draft the office sees no more than its name.
-READ_QUESTIONS = permission("applications.read_questions", takes_part, is_office)
-ASK_OFFICE = permission("applications.ask_office", takes_part)
+READ_QUESTIONS = permission("applications.read_questions", is_collaborator, is_office)
+ASK_OFFICE = permission("applications.ask_office", is_collaborator)
 ANSWER_QUESTION = permission("applications.answer_question", is_office)
 # What the office and the preparing people see of the handling, beside the application itself.
 READ_PREPARATION = permission(
     "applications.read_preparation",
-    (is_office, handed_in),
-    (group_seat, in_its_group, handed_in),
-    (is_board, before_the_board),
-    (is_auditor, handed_in),
+    (is_office, is_submitted),
+    (group_seat, is_in_assigned_group, is_submitted),
+    (is_board, has_reached_board),
+    (is_auditor, is_submitted),
 )
 # The board reads the opinions when the application has come to it.
-READ_AS_BOARD = permission("applications.read_as_board", (is_board, before_the_board))
+READ_AS_BOARD = permission("applications.read_as_board", (is_board, has_reached_board))
 # Give one's own organisation's opinion.
-GIVE_OPINION = permission("applications.give_opinion", (group_seat, in_its_group, handed_in))
+GIVE_OPINION = permission(
+    "applications.give_opinion", (group_seat, is_in_assigned_group, is_submitted)
+)
 # The meetings of the preparatory groups: notes and reports. The office writes them.
-READ_GROUPS = permission("applications.read_groups", is_office, is_auditor, (group_seat, sits_in))
+READ_GROUPS = permission(
+    "applications.read_groups", is_office, is_auditor, (group_seat, has_seat_in_body)
+)
 KEEP_GROUPS = permission("applications.keep_groups", is_office)
 # Calls, frames, exports, saved views of the whole.
 MANAGE_CALLS = permission("applications.manage_calls", is_office)

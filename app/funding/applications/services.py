@@ -30,7 +30,7 @@ from app.funding.applications.domain import (
 )
 from app.funding.applications.models import Application, ApplicationFile, Collaborator
 from app.funding.applications.notifications import build_application_path
-from app.funding.applications.queries import case_id_of
+from app.funding.applications.queries import get_case_id
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
@@ -42,20 +42,20 @@ if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
 
-note = audit_log.Recorder("application")
-_step = audit_log.Transitioner(domain.APPLICATION_MACHINE)
+record_audit = audit_log.Recorder("application")
+_transition = audit_log.Transitioner(domain.APPLICATION_MACHINE)
 advance_request = audit_log.Transitioner(domain.COMPLETION_MACHINE)
 
 
-def advance(
+def advance_application(
     session: Session,
     actor: Actor | None,
     application: Application,
     event: ApplicationEvent,
-    sentence: str,
+    log_text: str,
     *,
     reason: str = "",
-    **known: bool,
+    **facts: bool,
 ) -> None:
     """Apply an event to the application's state machine, and log it.
 
@@ -64,12 +64,16 @@ def advance(
     Raises:
         DomainError: what the machine says no to.
     """
-    if "completion_open" not in known:
-        known["completion_open"] = queries.open_request(session, application.id) is not None
-    _step(session, actor, application, event, sentence, ApplicationFacts(**known), note_text=reason)
+    if "completion_open" not in facts:
+        facts["completion_open"] = (
+            queries.find_open_completion_request(session, application.id) is not None
+        )
+    _transition(
+        session, actor, application, event, log_text, ApplicationFacts(**facts), note_text=reason
+    )
 
 
-def join(
+def create_collaborator(
     session: Session,
     actor: Actor | None,
     application: Application,
@@ -77,23 +81,26 @@ def join(
     part: WriterPart,
 ) -> Collaborator:
     """Add a collaborator row to an application, without logging."""
-    made = Collaborator(application_id=application.id, person_id=person_id, part=part)
-    made.added_at, made.added_by = clock.now(), actor.name if actor else audit_log.SYSTEM_NAME
-    session.add(made)
-    return made
+    collaborator = Collaborator(application_id=application.id, person_id=person_id, part=part)
+    collaborator.added_at, collaborator.added_by = (
+        clock.now(),
+        actor.name if actor else audit_log.SYSTEM_NAME,
+    )
+    session.add(collaborator)
+    return collaborator
 
 
-def attach(
+def attach_file(
     session: Session, actor: Actor, application: Application, title: str, file: FileVersion
 ) -> ApplicationFile:
     """Make a stored file an attachment of an application."""
-    made = ApplicationFile(application_id=application.id, title=title, file_version=file)
-    made.added_at, made.added_by = clock.now(), actor.name
-    session.add(made)
-    return made
+    attachment = ApplicationFile(application_id=application.id, title=title, file_version=file)
+    attachment.added_at, attachment.added_by = clock.now(), actor.name
+    session.add(attachment)
+    return attachment
 
 
-def put_in_case(
+def register_in_case(
     session: Session,
     actor: Actor | None,
     application: Application,
@@ -107,7 +114,7 @@ def put_in_case(
     register.register_record(
         session,
         actor=actor,
-        case_id=case_id_of(application),
+        case_id=get_case_id(application),
         direction=direction,
         dated=dated,
         counterpart=application.organisation,
@@ -116,7 +123,7 @@ def put_in_case(
     )
 
 
-def keep_text(session: Session, actor: Actor | None, title: str, text: str) -> FileVersion:
+def store_text_file(session: Session, actor: Actor | None, title: str, text: str) -> FileVersion:
     """Store a written message as a text file, so that its record can be read.
 
     A caller that also keeps the text in a row must add it to ``erasure/queries/copies.py``.
@@ -132,7 +139,7 @@ def keep_text(session: Session, actor: Actor | None, title: str, text: str) -> F
     )
 
 
-def news(
+def notify_office(
     session: Session, actor: Actor | None, application: Application, text: str, path: str = ""
 ) -> None:
     """E-mail the office about an arrival; ``path`` extends the application's URL."""
@@ -141,7 +148,7 @@ def news(
     )
 
 
-def keep_scan(
+def store_scan(
     session: Session, actor: Actor, title: str, filename: str, media_type: str, content: bytes
 ) -> FileVersion:
     """Store the scan of a paper document."""
@@ -156,7 +163,7 @@ def keep_scan(
     )
 
 
-def refuse_number_in_reason(reason: str) -> None:
+def require_no_personal_number_in_reason(reason: str) -> None:
     if sensitive.personal_number_spans(reason):
         raise DomainError("release.holds_number", field="what_number")
 
@@ -166,7 +173,7 @@ IN_ANSWERS, IN_DECISION = "application.personal_number", "grant.personal_number"
 IN_LETTER, IN_OPINION = "completion.personal_number", "opinion.personal_number"
 
 
-def refuse_personal_numbers(session: Session, place: str, code: str, **texts: str) -> None:
+def require_no_personal_numbers(session: Session, place: str, code: str, **texts: str) -> None:
     """Refuse texts, keyed by field, with an unapproved personnummer (rule F4, rule F6).
 
     ``place`` is their subject (``notifications.letter_place``); numbers approved there by
@@ -177,21 +184,23 @@ def refuse_personal_numbers(session: Session, place: str, code: str, **texts: st
         DomainError: ``code`` on the field, with the ``number``.
     """
     for field, text in texts.items():
-        for number in _undecided(session, text, place, mailed=code == IN_LETTER):
+        for number in _iter_unapproved_numbers(session, text, place, mailed=code == IN_LETTER):
             raise DomainError(code, field=field, number=number)
 
 
-def _undecided(session: Session, text: str, place: str, *, mailed: bool) -> Iterator[str]:
+def _iter_unapproved_numbers(
+    session: Session, text: str, place: str, *, mailed: bool
+) -> Iterator[str]:
     """Yield the personnummer-like numbers in a text that nobody has approved."""
-    found = [text[start:end] for start, end in sensitive.personal_number_spans(text)]
-    for number in found if mailed else sensitive.find_personal_numbers(text):
+    candidates = [text[start:end] for start, end in sensitive.personal_number_spans(text)]
+    for number in candidates if mailed else sensitive.find_personal_numbers(text):
         if screening_queries.list_unapproved_findings(
             session, sensitive.scan_text(number, place=place, where="")
         ):
             yield number
 
 
-def explain(
+def approve_false_positives(
     session: Session, *, actor: Actor, place: str, where: str, texts: Mapping[str, Any], reason: str
 ) -> None:
     """Record why numbers in ``texts`` are not personnummer; do nothing without a reason.
@@ -201,16 +210,16 @@ def explain(
     Raises:
         DomainError: ``release.holds_number`` on ``what_number``.
     """
-    refuse_number_in_reason(reason)
-    finds = sensitive.scan_data(dict(texts), place=place, where=where)
+    require_no_personal_number_in_reason(reason)
+    findings = sensitive.scan_data(dict(texts), place=place, where=where)
     screening.approve_findings(
-        session, actor=actor, findings=finds, reason=reason, is_false_positive=True
+        session, actor=actor, findings=findings, reason=reason, is_false_positive=True
     )
 
 
-def masked(session: Session, text: str, *, place: str) -> str:
+def mask_personal_numbers(session: Session, text: str, *, place: str) -> str:
     """Mask unapproved personnummer in a text that is e-mailed without review."""
-    for number in _undecided(session, text, place, mailed=True):
+    for number in _iter_unapproved_numbers(session, text, place, mailed=True):
         text = text.replace(number, sensitive.MASKED)
     return text
 
@@ -225,7 +234,7 @@ class Colleague:
     part: WriterPart = WriterPart.SUBMIT
 
 
-def let_in(
+def ensure_applicant_login(
     session: Session,
     *,
     actor: Actor | None,
@@ -303,7 +312,7 @@ def find_or_create_colleague(
     return person
 
 
-def add(
+def add_collaborator(
     session: Session,
     actor: Actor | None,
     application: Application,
@@ -311,13 +320,17 @@ def add(
     part: WriterPart,
 ) -> Collaborator:
     """Add a person as a collaborator on an application, and log it."""
-    former = {"application_id": application.id, "person_id": person.id, "part": WriterPart.FORMER}
+    former_filter = {
+        "application_id": application.id,
+        "person_id": person.id,
+        "part": WriterPart.FORMER,
+    }
     # A former collaborator may continue with the new owner.
-    session.execute(delete(Collaborator).filter_by(**former))
-    made = join(session, actor, application, person.id, part)
+    session.execute(delete(Collaborator).filter_by(**former_filter))
+    collaborator = create_collaborator(session, actor, application, person.id, part)
     is_own_act = actor is not None and actor.person_id == person.id
-    act = "tackade ja till en inbjudan" if is_own_act else f"bjöd in {person.name}"
-    sentence = f"{act}: {PART_WORDS[part].lower()}"
+    action_text = "tackade ja till en inbjudan" if is_own_act else f"bjöd in {person.name}"
+    log_text = f"{action_text}: {PART_WORDS[part].lower()}"
     details = {"person_id": person.id, "part": part}
-    note(session, actor, application, "add_collaborator", sentence, **details)
-    return made
+    record_audit(session, actor, application, "add_collaborator", log_text, **details)
+    return collaborator

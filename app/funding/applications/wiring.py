@@ -4,7 +4,7 @@ from flask import Flask
 
 from app.funding.applications import routes
 from app.funding.applications.domain import changes, refusals
-from app.funding.applications.domain.changes import applied_words
+from app.funding.applications.domain.changes import describe_applied_amount
 from app.kernel.core import errors
 
 
@@ -13,4 +13,4 @@ def init_app(app: Flask) -> None:
     errors.register_messages(refusals.SENTENCES)
     # The parts add their pages on import, and the factory imports them all before it gets here.
     app.register_blueprint(routes.pages)
-    app.add_template_filter(applied_words, "applied")
+    app.add_template_filter(describe_applied_amount, "applied")

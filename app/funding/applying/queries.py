@@ -11,14 +11,22 @@ from app.association.organisation.domain import PartyType
 from app.association.organisation.models import Seat
 from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.models import Agreement
-from app.funding.agreements.queries.in_force import InForce, in_force, obstacle
+from app.funding.agreements.queries.in_force import (
+    InForce,
+    check_change_allowed,
+    find_in_force_in_chain,
+)
 from app.funding.applications import domain as application_domain
 from app.funding.applications import models
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationState, WriterPart
-from app.funding.applications.domain.changes import STILL_CHANGED, Topic
+from app.funding.applications.domain.changes import CHANGE_GRACE_PERIOD, Topic
 from app.funding.applications.models import Application, ApplicationFile, Collaborator, Submission
-from app.funding.applications.queries import asked_changes, attached_files, completion_requests
+from app.funding.applications.queries import (
+    list_attachments,
+    list_completion_requests,
+    list_requested_changes,
+)
 from app.funding.applying import domain
 from app.funding.applying.domain import invitations
 from app.funding.applying.domain.invitations import InvitationState
@@ -32,62 +40,62 @@ from app.kernel.database.audit_log import AuditEntry
 from app.meetings.minutes import queries as minutes
 
 
-def _written_by(actor: Actor) -> Select[Application]:
-    writes = models.Collaborator.part.in_(
+def _select_written_by(actor: Actor) -> Select[Application]:
+    is_writer = models.Collaborator.part.in_(
         [application_domain.WriterPart.WRITE, application_domain.WriterPart.SUBMIT]
     )
     return (
         select(Application)
         .join(models.Collaborator)
-        .where(models.Collaborator.person_id == actor.person_id, writes)
+        .where(models.Collaborator.person_id == actor.person_id, is_writer)
     )
 
 
-def granted_of(session: Session, actor: Actor) -> Sequence[Application]:
+def list_own_granted(session: Session, actor: Actor) -> Sequence[Application]:
     """Return the person's own granted applications, which can be extended or changed."""
-    ended = clock.today() - STILL_CHANGED
-    granted = _written_by(actor).where(
+    earliest_end = clock.today() - CHANGE_GRACE_PERIOD
+    query = _select_written_by(actor).where(
         Application.outcome.in_(application_domain.GRANTED),
         Application.declined_on.is_(None),
-        or_(Application.ends_on.is_(None), Application.ends_on >= ended),
+        or_(Application.ends_on.is_(None), Application.ends_on >= earliest_end),
     )
-    return session.scalars(granted.order_by(Application.name, Application.id)).all()
+    return session.scalars(query.order_by(Application.name, Application.id)).all()
 
 
-def last_sent_by(session: Session, actor: Actor) -> Application | None:
+def find_last_submitted_by(session: Session, actor: Actor) -> Application | None:
     """Return the latest new application that the person's side has sent."""
-    sent = _written_by(actor).where(
+    query = _select_written_by(actor).where(
         Application.case_id.is_not(None), Application.extends_id.is_(None)
     )
-    return session.scalar(sent.order_by(Application.id.desc()).limit(1))
+    return session.scalar(query.order_by(Application.id.desc()).limit(1))
 
 
 # The application's page hides e-mails with this subject, also stored ones.
-INVITED = "Du är inbjuden till en ansökan"
+INVITATION_SUBJECT = "Du är inbjuden till en ansökan"
 """The heading of a mail that is to one person, and no message to the others."""
 
 
-def drafts_of(session: Session, actor: Actor) -> Sequence[Application]:
+def list_own_drafts(session: Session, actor: Actor) -> Sequence[Application]:
     """List the drafts that a person may write in, oldest first."""
-    drafts = _written_by(actor).where(
+    query = _select_written_by(actor).where(
         Application.state == application_domain.ApplicationState.DRAFT
     )
     return session.scalars(
-        drafts.options(joinedload(Application.call)).order_by(Application.id)
+        query.options(joinedload(Application.call)).order_by(Application.id)
     ).all()
 
 
-def offered_to(session: Session, actor: Actor) -> Sequence[Application]:
+def list_awaiting_own_signature(session: Session, actor: Actor) -> Sequence[Application]:
     """Return the applications whose agreements wait for a person's side to sign."""
-    waits = (
+    conditions = (
         Agreement.state == AgreementState.OFFERED,
         models.Collaborator.part == application_domain.WriterPart.SUBMIT,
     )
-    offered = _written_by(actor).join(Agreement).where(*waits)
-    return session.scalars(offered.order_by(Application.id)).all()
+    query = _select_written_by(actor).join(Agreement).where(*conditions)
+    return session.scalars(query.order_by(Application.id)).all()
 
 
-def comments(session: Session, application_id: int, key: str) -> Sequence[SectionComment]:
+def list_comments(session: Session, application_id: int, key: str) -> Sequence[SectionComment]:
     """List the comments on one page, oldest first."""
     return session.scalars(
         select(SectionComment)
@@ -96,42 +104,44 @@ def comments(session: Session, application_id: int, key: str) -> Sequence[Sectio
     ).all()
 
 
-def unsettled_comments(session: Session, application_id: int) -> dict[str, int]:
+def count_unsettled_comments(session: Session, application_id: int) -> dict[str, int]:
     """Count the unsettled comments per page, omitting pages with none."""
-    found = session.execute(
+    rows = session.execute(
         select(SectionComment.key, func.count().label("number"))
         .where(SectionComment.application_id == application_id, SectionComment.settled_at.is_(None))
         .group_by(SectionComment.key)
         .order_by(SectionComment.key)
     )
-    return {row.key: row.number for row in found}
+    return {row.key: row.number for row in rows}
 
 
-def comment(session: Session, application_id: int, comment_id: int) -> SectionComment:
+def get_comment(session: Session, application_id: int, comment_id: int) -> SectionComment:
     """Return one comment on this application; raises NotFound."""
-    asked = select(SectionComment).filter_by(id=comment_id, application_id=application_id)
-    return db.or_404(session.scalar(asked))
+    query = select(SectionComment).filter_by(id=comment_id, application_id=application_id)
+    return db.or_404(session.scalar(query))
 
 
-def places(session: Session, day: date) -> list[str]:
+def list_municipality_names(session: Session, day: date) -> list[str]:
     """List the short names of the association's member kommuner: "Norsjö"."""
     members = organisation.list_members(session, day)
     return [
-        domain.place_name(one.name) for one in members if one.party_type is PartyType.MUNICIPALITY
+        domain.shorten_municipality_name(member.name)
+        for member in members
+        if member.party_type is PartyType.MUNICIPALITY
     ]
 
 
-def last_submission_number(session: Session, application_id: int) -> int:
+def get_last_submission_number(session: Session, application_id: int) -> int:
     """Return the number of the latest submission; 0 before the first."""
-    found = session.scalar(
+    number = session.scalar(
         select(func.max(models.Submission.number)).where(
             models.Submission.application_id == application_id
         )
     )
-    return found or 0
+    return number or 0
 
 
-def questions(session: Session, application_id: int) -> Sequence[Question]:
+def list_questions(session: Session, application_id: int) -> Sequence[Question]:
     """List the questions to the office about an application, the latest first."""
     return session.scalars(
         select(Question)
@@ -140,80 +150,84 @@ def questions(session: Session, application_id: int) -> Sequence[Question]:
     ).all()
 
 
-def question(session: Session, application_id: int, question_id: int) -> Question:
+def get_question(session: Session, application_id: int, question_id: int) -> Question:
     """Return one question, locked in a write transaction; raises NotFound."""
-    asked = select(Question).filter_by(id=question_id, application_id=application_id)
-    return db.or_404(session.scalar(asked.with_for_update()))
+    query = select(Question).filter_by(id=question_id, application_id=application_id)
+    return db.or_404(session.scalar(query.with_for_update()))
 
 
-def submission(session: Session, application_id: int, number: int) -> Submission:
+def get_submission(session: Session, application_id: int, number: int) -> Submission:
     """Return an application's submission by number; raises NotFound."""
-    asked = select(Submission).filter_by(application_id=application_id, number=number)
-    return db.or_404(session.scalar(asked))
+    query = select(Submission).filter_by(application_id=application_id, number=number)
+    return db.or_404(session.scalar(query))
 
 
-def completion_request(
+def get_completion_request(
     session: Session, application_id: int, number: int
 ) -> models.CompletionRequest:
     """Return one request; raises NotFound."""
-    found = completion_requests(session, application_id, number=number)
-    return db.or_404(next(iter(found), None))
+    requests = list_completion_requests(session, application_id, number=number)
+    return db.or_404(next(iter(requests), None))
 
 
-def attachment(session: Session, application_id: int, file_id: int) -> ApplicationFile:
+def get_attachment(session: Session, application_id: int, file_id: int) -> ApplicationFile:
     """Return an attachment that has not been removed; raises NotFound."""
-    found = (one for one in attached_files(session, application_id) if one.id == file_id)
-    return db.or_404(next(found, None))
+    matches = (file for file in list_attachments(session, application_id) if file.id == file_id)
+    return db.or_404(next(matches, None))
 
 
-def declined_unnoted(session: Session) -> Sequence[Application]:
+def list_unnoted_declined_grants(session: Session) -> Sequence[Application]:
     """Return the grants that have been declined, and that no later § has noted."""
-    noted = exists().where(
+    is_noted = exists().where(
         RecordedDecision.case_id == Application.case_id,
         RecordedDecision.meeting_on > Application.decided_on,
         RecordedDecision.meeting_on >= Application.declined_on,
     )
-    declined = select(Application).where(Application.declined_on.is_not(None), ~noted)
-    return session.scalars(declined.order_by(Application.declined_on, Application.id)).all()
+    query = select(Application).where(Application.declined_on.is_not(None), ~is_noted)
+    return session.scalars(query.order_by(Application.declined_on, Application.id)).all()
 
 
-def changeable(session: Session, actor: Actor) -> list[Application]:
+def list_changeable_applications(session: Session, actor: Actor) -> list[Application]:
     """List the first application of each initiative that the actor can apply to change."""
-    found = {}
-    for one in granted_of(session, actor):
-        now = in_force(session, one)
-        if (now is None or now.is_written_by(actor)) and not obstacle(session, one, now):
-            first = now.applications[0] if now else one
-            found[first.id] = first
-    return list(found.values())
+    first_by_id = {}
+    for application in list_own_granted(session, actor):
+        current = find_in_force_in_chain(session, application)
+        if (current is None or current.is_written_by(actor)) and not check_change_allowed(
+            session, application, current
+        ):
+            first = current.applications[0] if current else application
+            first_by_id[first.id] = first
+    return list(first_by_id.values())
 
 
-def obstacle_to_sending(
-    session: Session, draft: Application, now: InForce | None
+def check_change_submittable(
+    session: Session, draft: Application, current: InForce | None
 ) -> DomainError | None:
     """Return the error that now blocks submitting a draft change, or None."""
     if draft.extends is None or draft.state is not ApplicationState.DRAFT:
         return None
-    if now and now.applications[-1].id != draft.extends_id:
+    if current and current.applications[-1].id != draft.extends_id:
         return DomainError("change.outdated")
-    if now and now.begun and draft.topic is Topic.CANCEL:
+    if current and current.begun and draft.topic is Topic.CANCEL:
         return DomainError("change.begun")
-    granted = now.applications if now else [draft.extends]
+    granted = current.applications if current else [draft.extends]
     if minutes.has_locked_ruling(session, [application.case_id for application in granted]):
         return DomainError("change.awaits_signatures")
-    return obstacle(session, draft.extends, now)
+    return check_change_allowed(session, draft.extends, current)
 
 
-def changes_nothing(session: Session, application: Application) -> bool:
+def is_empty_change(session: Session, application: Application) -> bool:
     """Say whether an extension or a change asks for neither money nor anything else."""
-    goes_on = application.extends_id is not None and application.topic is None
-    return goes_on and not (application.applied_ore or asked_changes(session, application))
+    is_full_form_change = application.extends_id is not None and application.topic is None
+    return is_full_form_change and not (
+        application.applied_ore or list_requested_changes(session, application)
+    )
 
 
-def draft_version(session: Session, application_id: int) -> int:
+def compute_draft_version(session: Session, application_id: int) -> int:
     """Return a checksum of the answers and files that would be sent now."""
-    answers = sorted(application_queries.answers(session, application_id).items())
-    file_ids = [file.id for file in application_queries.attached_files(session, application_id)]
+    answers = sorted(application_queries.get_answers(session, application_id).items())
+    file_ids = [file.id for file in application_queries.list_attachments(session, application_id)]
     return editing.content_version((answers, file_ids))
 
 
@@ -235,20 +249,20 @@ def _is_open_invitation() -> ColumnElement[bool]:
     It lapses when its sender may no longer invite.
     """
     sender_id = ColleagueInvitation.invited_by_id
-    leads = exists().where(
+    is_submitter = exists().where(
         Collaborator.application_id == ColleagueInvitation.application_id,
         Collaborator.person_id == sender_id,
         Collaborator.part == WriterPart.SUBMIT,
     )
-    is_of_office = exists().where(
+    is_in_office = exists().where(
         Seat.person_id == sender_id,
         Seat.role.in_(sorted(OFFICE_ROLES)),
         Seat.valid_to.is_(None) | (Seat.valid_to >= clock.today()),
     )
     return (
         (ColleagueInvitation.state == InvitationState.WAITING)
-        & (ColleagueInvitation.created_at > clock.now() - invitations.LIFE)
-        & (leads | is_of_office)
+        & (ColleagueInvitation.created_at > clock.now() - invitations.LIFETIME)
+        & (is_submitter | is_in_office)
     )
 
 

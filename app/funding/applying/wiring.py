@@ -17,7 +17,7 @@ from app.funding.applying.routes import (
     submissions,
 )
 from app.funding.applying.services import declines
-from app.funding.applying.services.invitations import delete_old
+from app.funding.applying.services.invitations import delete_old_invitations
 from app.kernel.core import errors
 from app.kernel.jobs import worker
 
@@ -27,6 +27,6 @@ def init_app(app: Flask) -> None:
     errors.register_messages(completion_rules.SENTENCES)
     errors.register_messages(invitation_rules.SENTENCES)
     app.register_blueprint(invitations.pages)
-    worker.periodic_tasks.subscribe(worker.throttle(delete_old))
-    register.matters_waiting.subscribe(declines.declines_waiting)
-    register.matter_called.subscribe(declines.call_up_decline)
+    worker.periodic_tasks.subscribe(worker.throttle(delete_old_invitations))
+    register.matters_waiting.subscribe(declines.list_declines_awaiting_agenda)
+    register.matter_called.subscribe(declines.put_decline_on_agenda)

@@ -40,11 +40,11 @@ def list_approvers(session: Session) -> list[Approver]:
     """List the people with a login and a current or future approver's seat, by name."""
     rows = _list_logins(session)
     entries = defaultdict(list)
-    for entry in _list_handling(session, [row.person_id for row in rows]) if rows else ():
+    for entry in _list_handling_entries(session, [row.person_id for row in rows]) if rows else ():
         entries[entry.person_id].append(entry)
     approvers = [_build_approver(row, entries[row.person_id]) for row in rows]
     confirmed_in = (
-        {} if all(row.is_established for row in approvers) else _find_confirmations(session)
+        {} if all(row.is_established for row in approvers) else _map_confirmation_entry_ids(session)
     )
     return [
         row
@@ -54,7 +54,7 @@ def list_approvers(session: Session) -> list[Approver]:
     ]
 
 
-def _find_confirmations(session: Session) -> dict[int, int]:
+def _map_confirmation_entry_ids(session: Session) -> dict[int, int]:
     rows = session.execute(
         select(AuditEntry.subject_id, func.max(AuditEntry.id))
         .where(AuditEntry.subject_type == Person.__tablename__)
@@ -66,7 +66,9 @@ def _find_confirmations(session: Session) -> dict[int, int]:
 
 def find_handlers(session: Session, person_ids: Collection[int]) -> dict[int, frozenset[int]]:
     """Map each person id to the people who created them, or issued or changed the login."""
-    entries = [row for row in _list_handling(session, list(person_ids)) if row.action != _SET_UP]
+    entries = [
+        row for row in _list_handling_entries(session, list(person_ids)) if row.action != _SET_UP
+    ]
     return {
         person_id: frozenset(row.handler_id for row in entries if row.person_id == person_id)
         for person_id in person_ids
@@ -133,7 +135,7 @@ def _select_logins(*, today: date) -> db.Statement:
     )
 
 
-def _list_handling(session: Session, person_ids: Sequence[int]) -> Sequence[_Row]:
+def _list_handling_entries(session: Session, person_ids: Sequence[int]) -> Sequence[_Row]:
     """List the audit entries in which somebody handled these people or their seats."""
     return db.fetch_rows(session, _select_handling(person_ids=person_ids)).all()
 
@@ -169,7 +171,7 @@ def _build_approver(login: _Row, entries: Sequence[_Row]) -> Approver:
     if confirmed_through is None:
         confirmed_through = next((row.id for row in entries if row.action == _SET_UP), None)
 
-    def counts(entry: _Row) -> bool:
+    def is_relevant_handling(entry: _Row) -> bool:
         if entry.action in SEAT_ACTIONS:  # a new term of office does not change who it is
             return confirmed_through is None
         if entry.handler_id == login.person_id:
@@ -178,7 +180,7 @@ def _build_approver(login: _Row, entries: Sequence[_Row]) -> Approver:
             return entry.action in INTERVENTION_OR_INVITE_ACTIONS and entry.id > confirmed_through
         return entry.action in INTERVENTION_OR_INVITE_ACTIONS or bool(entry.at <= login.created_at)
 
-    handling = list(filter(counts, entries))
+    handling = list(filter(is_relevant_handling, entries))
     return Approver(
         person_id=login.person_id,
         name=login.name,
@@ -190,5 +192,7 @@ def _build_approver(login: _Row, entries: Sequence[_Row]) -> Approver:
         confirmed_on=login.confirmed_at and clock.local_date(login.confirmed_at),
         confirmed_by=login.confirmed_by or "",
         possible_users=frozenset(row.handler_id for row in handling),
-        first_entry_ids={row.handler_id: row.id for row in sorted(handling, key=lambda e: -e.id)},
+        first_entry_ids={
+            row.handler_id: row.id for row in sorted(handling, key=lambda entry: -entry.id)
+        },
     )

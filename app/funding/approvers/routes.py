@@ -55,7 +55,7 @@ def confirm(person_id: int) -> ViewResponse:
     if all(row.person_id != actor.person_id for row in confirmers):
         abort(403)
     form = ConfirmationForm(data={"version": candidate.last_entry_id})
-    if form.validate_on_submit() and form.run_service(_confirm, form, candidate):
+    if form.validate_on_submit() and form.run_service(_reauthenticate_and_confirm, form, candidate):
         return flash_and_redirect(f"{candidate.name} är bekräftad.", ".index")
     form.version.data = candidate.last_entry_id
     return form.render(
@@ -72,7 +72,9 @@ def _hash_candidate(candidate: Approver) -> str:
     return hashlib.sha256(f"attestant {candidate.person_id}".encode()).hexdigest()
 
 
-def _confirm(session: Session, form: ConfirmationForm, candidate: Approver) -> None:
+def _reauthenticate_and_confirm(
+    session: Session, form: ConfirmationForm, candidate: Approver
+) -> None:
     actor, person_id = require_actor(), candidate.person_id
     statement = "Jag bekräftar en attestants användarkonto"
     confirm_strongly(
@@ -82,4 +84,6 @@ def _confirm(session: Session, form: ConfirmationForm, candidate: Approver) -> N
         statement=statement,
         **form.credentials,
     )
-    services.confirm(session, actor=actor, person_id=person_id, last_entry_id=form.expected_version)
+    services.confirm_approver(
+        session, actor=actor, person_id=person_id, last_entry_id=form.expected_version
+    )

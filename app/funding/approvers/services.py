@@ -16,20 +16,20 @@ from app.kernel.core.features import Feature
 from app.kernel.core.limits import DAY, Limit
 from app.kernel.database import audit_log, db
 
-_note = audit_log.Recorder("approvers")
+_record_audit = audit_log.Recorder("approvers")
 _OPERATOR = "Den som sköter driften"
-_WATCHED = {*INTERVENTION_ACTIONS, *queries.SEAT_ACTIONS, "accounts.use_invitation"}
+_WATCHED_ACTIONS = {*INTERVENTION_ACTIONS, *queries.SEAT_ACTIONS, "accounts.use_invitation"}
 _REMINDERS = Limit("approver-reminder", 1, 7 * DAY, "")
 
 
-def confirm(session: Session, *, actor: Actor, person_id: int, last_entry_id: int) -> None:
+def confirm_approver(session: Session, *, actor: Actor, person_id: int, last_entry_id: int) -> None:
     """Confirm that a login belongs to its person; ``last_entry_id`` is what the page showed.
 
     Raises:
         DomainError: the login does not wait, has changed, or is not this actor's to confirm.
     """
     approvers = queries.list_approvers(session)
-    candidate = _get_waiting(approvers, person_id)
+    candidate = _get_unconfirmed(approvers, person_id)
     confirmers = queries.find_confirmers(session, approvers)[person_id]
     confirmer = next((row for row in confirmers if row.person_id == actor.person_id), None)
     if confirmer is None:
@@ -38,19 +38,19 @@ def confirm(session: Session, *, actor: Actor, person_id: int, last_entry_id: in
         raise DomainError("approvers.changed")
     if confirmer.confirmed_on is None:
         _add_confirmation(session, confirmer, None)
-    _confirm(session, actor, candidate, approvers)
+    _confirm_and_notify(session, actor, candidate, approvers)
 
 
 def confirm_as_operator(session: Session, *, email: str) -> str:
     """Confirm a login that no approver can, and return the person's name."""
     approvers, address = queries.list_approvers(session), email.strip().lower()
     person_id = next((row.person_id for row in approvers if row.email == address), None)
-    candidate = _get_waiting(approvers, person_id)
-    _confirm(session, None, candidate, approvers)
+    candidate = _get_unconfirmed(approvers, person_id)
+    _confirm_and_notify(session, None, candidate, approvers)
     return candidate.name
 
 
-def _get_waiting(approvers: list[Approver], person_id: int | None) -> Approver:
+def _get_unconfirmed(approvers: list[Approver], person_id: int | None) -> Approver:
     for approver in approvers:
         if approver.person_id == person_id and not approver.is_established:
             return approver
@@ -68,26 +68,26 @@ def _add_confirmation(session: Session, approver: Approver, actor: Actor | None)
     )
 
 
-def _confirm(
+def _confirm_and_notify(
     session: Session, actor: Actor | None, candidate: Approver, approvers: list[Approver]
 ) -> None:
     _add_confirmation(session, candidate, actor)
     person = get_person_entity(session, candidate.person_id)
     expire_invitations(session, db.or_404(person.user))  # whoever sent one may have kept it
-    _note(session, actor, person, "confirm", f"bekräftade {candidate.name} som attestant")
+    _record_audit(session, actor, person, "confirm", f"bekräftade {candidate.name} som attestant")
     notifications.queue_confirmed(session, candidate, approvers, actor.name if actor else _OPERATOR)
 
 
 def announce_waiting(session: Session, entry: audit_log.AuditEntry, subject: object) -> None:
     """Notify the approvers when a logged action leaves an approver's login unconfirmed."""
-    person_id = queries.get_person_id(subject) if entry.action in _WATCHED else None
+    person_id = queries.get_person_id(subject) if entry.action in _WATCHED_ACTIONS else None
     if person_id is None:
         return
     approvers = queries.list_approvers(session)
     confirmers = queries.find_confirmers(session, approvers).get(person_id)
-    if confirmers is not None and _has_payments(session):
+    if confirmers is not None and _is_funding_enabled(session):
         quotas.try_spend(session, _REMINDERS, person_id)  # the first reminder is a week away
-        candidate = _get_waiting(approvers, person_id)
+        candidate = _get_unconfirmed(approvers, person_id)
         notifications.queue_waiting(session, candidate, approvers, confirmers)
 
 
@@ -97,10 +97,12 @@ def remind_confirmers(session: Session) -> None:
     for person_id, confirmers in queries.find_confirmers(session, approvers).items():
         if (
             confirmers
-            and _has_payments(session)
+            and _is_funding_enabled(session)
             and quotas.try_spend(session, _REMINDERS, person_id)
         ):
-            notifications.queue_reminder(session, _get_waiting(approvers, person_id), confirmers)
+            notifications.queue_reminder(
+                session, _get_unconfirmed(approvers, person_id), confirmers
+            )
 
 
 def announce_renaming(session: Session, entry: audit_log.AuditEntry, _subject: object) -> None:
@@ -112,12 +114,12 @@ def announce_renaming(session: Session, entry: audit_log.AuditEntry, _subject: o
         return
     approvers = queries.list_approvers(session)
     renamed = next((row for row in approvers if row.person_id == entry.subject_id), None)
-    if renamed and _has_payments(session):
+    if renamed and _is_funding_enabled(session):
         person = get_person_entity(session, renamed.person_id)
         given_name = before.get("given_name", person.given_name)
         old_name = f"{given_name} {before.get('family_name', person.family_name)}".strip()
         notifications.queue_renamed(session, renamed, approvers, old_name, entry.actor_name)
 
 
-def _has_payments(session: Session) -> bool:
+def _is_funding_enabled(session: Session) -> bool:
     return Feature.APPLICATIONS not in organisation.get_hidden_features(session)

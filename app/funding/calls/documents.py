@@ -7,18 +7,22 @@ from sqlalchemy.orm import Session
 
 from app.documents.word import parse_prose
 from app.funding.agreements.domain import USUAL_TERMS
-from app.funding.applications.documents import Context, head, numbered
-from app.funding.applications.domain.form import Field, Section, Sort
-from app.funding.applications.domain.tailoring import Start, TailoredForm, attachments
+from app.funding.applications.documents import Context, build_header, number_cells
+from app.funding.applications.domain.form import Field, FieldType, Section
+from app.funding.applications.domain.tailoring import (
+    Start,
+    TailoredForm,
+    list_requested_attachments,
+)
 from app.funding.applications.models import Call
-from app.funding.applying.queries import places
+from app.funding.applying.queries import list_municipality_names
 from app.funding.calls.domain.questions import RHYTHM_WORDS
-from app.funding.calls.domain.word_form import OPTIONAL, printed
+from app.funding.calls.domain.word_form import OPTIONAL, list_printed_pages
 from app.funding.calls.queries import mask_call
 from app.kernel.core import clock
 from app.kernel.text.swedish import format_day
 
-_HOW = (
+_INSTRUCTIONS = (
     (
         "Skriv i rutorna, och låt rubriker och frågor stå som de står. Välj genom att klicka i en "
         "kryssruta eller skriva x efter alternativet. Lägg till rader i tabellerna om ni behöver. "
@@ -30,14 +34,14 @@ _HOW = (
     ),
 )
 _HINTS = {
-    Sort.DAY: "År, månad och dag.",
-    Sort.CHOICE: "Välj ett.",
-    Sort.CHOICES: "Välj ett eller flera.",
+    FieldType.DAY: "År, månad och dag.",
+    FieldType.CHOICE: "Välj ett.",
+    FieldType.CHOICES: "Välj ett eller flera.",
 }
 _ROWS, _ROWS_OF_COSTS = 3, 8
 
 
-def blank_context(session: Session, form: TailoredForm, call: Call | None) -> Context:
+def build_blank_form_context(session: Session, form: TailoredForm, call: Call | None) -> Context:
     """Build the ANSOKNINGSBLANKETT template data for a blank application form."""
     closes_on = call.closes_on if call else None
     reports = f"Rapporter till förbundet: {RHYTHM_WORDS[form.reports].lower()}."
@@ -45,59 +49,76 @@ def blank_context(session: Session, form: TailoredForm, call: Call | None) -> Co
     heading = mask_call(session, call).title if call else "Ansökan om medfinansiering"
     return {
         # Not today: the same questions give the same bytes, by which their PDF is found.
-        **head(session, "Ansökningsblankett", heading, "", day=call.opens_on if call else None),
+        **build_header(
+            session, "Ansökningsblankett", heading, "", day=call.opens_on if call else None
+        ),
         "sista_dag": f"Sista dag att söka är den {format_day(closes_on)}." if closes_on else "",
-        "anvisning": list(_HOW),
+        "anvisning": list(_INSTRUCTIONS),
         "delar": [
-            {"rubrik": page.title, "inledning": page.lead, "fragor": list(_questions(page))}
-            for page in printed(form, places(session, clock.today()))
+            {
+                "rubrik": page.title,
+                "inledning": page.lead,
+                "fragor": list(_iter_question_blocks(page)),
+            }
+            for page in list_printed_pages(form, list_municipality_names(session, clock.today()))
         ],
         "bilagor": [
-            ": ".join(filter(None, (_label(one.field), one.help))) for one in attachments(form)
+            ": ".join(filter(None, (_format_label(attachment.field), attachment.help)))
+            for attachment in list_requested_attachments(form)
         ],
         "villkor": parse_prose(terms),
     }
 
 
-def _questions(page: Section) -> Iterator[Context]:
+def _iter_question_blocks(page: Section) -> Iterator[Context]:
     """Yield a page's template blocks: short questions grouped, texts and tables apart."""
-    for alone, some in groupby(page.fields, lambda one: one.sort in {Sort.TEXT, Sort.ROWS}):
-        if alone:
+    for stands_alone, fields in groupby(
+        page.fields, lambda field: field.sort in {FieldType.TEXT, FieldType.ROWS}
+    ):
+        if stands_alone:
             yield from (
-                _table(page, one) if one.fields else {"lang": [_asked(one)]} for one in some
+                _build_table_question(page, field)
+                if field.fields
+                else {"lang": [_build_question(field)]}
+                for field in fields
             )
         else:
-            yield {"korta": [_short(one) for one in some]}
+            yield {"korta": [_build_short_question(field) for field in fields]}
 
 
-def _label(question: Field) -> str:
+def _format_label(question: Field) -> str:
     return question.label + ("" if question.required else OPTIONAL)
 
 
-def _sentences(some: Sequence[str]) -> str:
-    return " ".join(filter(None, some))
+def _join_sentences(sentences: Sequence[str]) -> str:
+    return " ".join(filter(None, sentences))
 
 
-def _asked(question: Field) -> Context:
-    only = "Gäller inte strukturövergripande insatser." if question.of_participants else ""
+def _build_question(question: Field) -> Context:
+    scope_note = "Gäller inte strukturövergripande insatser." if question.of_participants else ""
     hint = _HINTS.get(question.sort, "")
-    return {"fraga": _label(question), "hjalp": _sentences([hint, question.help, only])}
+    return {
+        "fraga": _format_label(question),
+        "hjalp": _join_sentences([hint, question.help, scope_note]),
+    }
 
 
-def _short(question: Field) -> Context:
-    return _asked(question) | {"val": list((question.choices or {}).values())}
+def _build_short_question(question: Field) -> Context:
+    return _build_question(question) | {"val": list((question.choices or {}).values())}
 
 
-def _table(page: Section, question: Field) -> Context:
+def _build_table_question(page: Section, question: Field) -> Context:
     columns = question.fields
-    choices = [
-        f"Under {one.label} står något av: {', '.join(one.choices.values())}."
-        for one in columns
-        if one.choices
+    choice_hints = [
+        f"Under {column.label} står något av: {', '.join(column.choices.values())}."
+        for column in columns
+        if column.choices
     ]
     rows = [{"svar": ""}] * (_ROWS_OF_COSTS if question.name == "costs" else _ROWS)
     return {
-        "rubrik": "" if _label(question) == page.title else _label(question),
-        "hjalp": _sentences([question.help, *choices]),
-        f"tabell{len(columns)}": [{**numbered([_label(one) for one in columns]), "rader": rows}],
+        "rubrik": "" if _format_label(question) == page.title else _format_label(question),
+        "hjalp": _join_sentences([question.help, *choice_hints]),
+        f"tabell{len(columns)}": [
+            {**number_cells([_format_label(column) for column in columns]), "rader": rows}
+        ],
     }

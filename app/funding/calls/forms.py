@@ -29,7 +29,7 @@ class FilledInForm(Form):
     )
 
 
-class StartingForm(Form):
+class PresetChoiceForm(Form):
     """The preset form that a call begins from."""
 
     start = RadioField(
@@ -67,8 +67,8 @@ class CallForm(EditForm):
 
     def to_facts(self) -> CallFacts:
         """Convert the input to CallFacts."""
-        given = self.service_kwargs
-        return CallFacts(**{one.name: given[one.name] for one in fields(CallFacts)})
+        values = self.service_kwargs
+        return CallFacts(**{field.name: values[field.name] for field in fields(CallFacts)})
 
 
 class NewCallForm(CallForm):

@@ -14,7 +14,7 @@ from app.funding.initiatives.queries import list_secret_names
 from app.kernel.core.errors import NotFound
 
 
-def shown_to_all(today: date) -> ColumnElement[bool]:
+def build_public_filter(today: date) -> ColumnElement[bool]:
     """Build the SQL condition for published calls that are open to all and not closed."""
     return and_(
         Call.published_at.is_not(None),
@@ -23,11 +23,11 @@ def shown_to_all(today: date) -> ColumnElement[bool]:
     )
 
 
-def public_calls(session: Session, today: date) -> Sequence[Call]:
+def list_public_calls(session: Session, today: date) -> Sequence[Call]:
     """List the calls that are open to all and not closed, earliest closing date first."""
     return session.scalars(
         select(Call)
-        .where(shown_to_all(today))
+        .where(build_public_filter(today))
         .order_by(Call.closes_on.is_(None), Call.closes_on, Call.opens_on, Call.id)
     ).all()
 
@@ -52,15 +52,15 @@ def mask_call(session: Session, call: Call) -> PublicCall:
     return PublicCall(call.id, title, text, criteria, call.opens_on, call.closes_on)
 
 
-def public_call(session: Session, call_id: int) -> Call:
+def get_public_call(session: Session, call_id: int) -> Call:
     """Return a call that the public may read; raises NotFound for drafts and invitations."""
-    found = session.get(Call, call_id)
-    if found is None or not found.open_to_all or found.published_at is None:
+    call = session.get(Call, call_id)
+    if call is None or not call.open_to_all or call.published_at is None:
         raise NotFound
-    return found
+    return call
 
 
-def sign_up(session: Session, token_hash: str) -> SignUp | None:
+def find_sign_up(session: Session, token_hash: str) -> SignUp | None:
     """Find a sign-up by token hash, with its call; locked in a write transaction."""
     return session.scalar(
         select(SignUp)
@@ -70,14 +70,16 @@ def sign_up(session: Session, token_hash: str) -> SignUp | None:
     )
 
 
-def sign_ups_since(session: Session, since: datetime, *, email: str = "", address: str = "") -> int:
+def count_sign_ups_since(
+    session: Session, since: datetime, *, email: str = "", address: str = ""
+) -> int:
     """Count the recent sign-ups for an e-mail address, or from a network address."""
-    mine = SignUp.email == email if email else SignUp.address == address
-    statement = select(func.count()).select_from(SignUp).where(mine, SignUp.created_at > since)
+    condition = SignUp.email == email if email else SignUp.address == address
+    statement = select(func.count()).select_from(SignUp).where(condition, SignUp.created_at > since)
     return session.scalar(statement) or 0
 
 
-def applications_in(session: Session, call_id: int) -> Sequence[Application]:
+def list_call_applications(session: Session, call_id: int) -> Sequence[Application]:
     """List a call's applications, including drafts, oldest first."""
     return session.scalars(
         select(Application).where(Application.call_id == call_id).order_by(Application.id)

@@ -36,8 +36,8 @@ def export(name: str) -> None:
 def import_file(file: BinaryIO) -> None:
     """Import an application from FILE ("-" is standard input), in one transaction."""
     with cli.import_transaction() as session:
-        made = exchange.import_application(session, actor=None, content=file)
-        name = made.name
+        application = exchange.import_application(session, actor=None, content=file)
+        name = application.name
     click.echo(f"Ansökan {name} är inläst.")
 
 

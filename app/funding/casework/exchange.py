@@ -30,10 +30,22 @@ from app.association.register.models import Case, Record
 from app.documents.files.models import FileVersion
 from app.funding.agreements.models import Agreement, AgreementPayment, AgreementReport
 from app.funding.applications import models
-from app.funding.applications.domain.budget import budget_of
-from app.funding.applications.domain.changes import AMOUNTS, CHANGE, applied_by_year
-from app.funding.applications.domain.form import BUDGET, FORMS, LATEST_FORM, Field, Section, Sort
-from app.funding.applications.domain.tailoring import MORE, OWN_NAME, every_section, read
+from app.funding.applications.domain.budget import read_budget
+from app.funding.applications.domain.changes import AMOUNTS, CHANGE, sum_applied_by_year
+from app.funding.applications.domain.form import (
+    BUDGET,
+    FORMS,
+    LATEST_FORM,
+    Field,
+    FieldType,
+    Section,
+)
+from app.funding.applications.domain.tailoring import (
+    MORE,
+    OWN_NAME,
+    deserialize_form,
+    list_selectable_sections,
+)
 from app.funding.applying.models import Question, SectionComment
 from app.funding.rulings.models import (
     ApplicationDecision,
@@ -52,60 +64,69 @@ _TEXT: exchange.Json = {"type": "string"}
 _WORDS: exchange.Json = {"$ref": "#/$defs/words"}
 _ORE: exchange.Json = {"type": "integer", "minimum": 0}
 _OWN: exchange.Json = {"type": ["array", "integer", "string", "null"], "items": _WORDS}
-_WHOLE = {Sort.WHOLE, Sort.EURO}
-_MANY = {Sort.CHOICES, Sort.MUNICIPALITIES}
+_WHOLE = {FieldType.WHOLE, FieldType.EURO}
+_MANY = {FieldType.CHOICES, FieldType.MUNICIPALITIES}
 
 
-def answers() -> exchange.Json:
+def build_sections_schema() -> exchange.Json:
     """Build the JSON schema of the form sections, all of which are optional."""
-    found = {one.key: _section(one) for one in every_section(LATEST_FORM)}
+    schemas = {
+        section.key: _build_section_schema(section)
+        for section in list_selectable_sections(LATEST_FORM)
+    }
     # Only files with ``own_form``, which tells their version, have answers there.
-    more = {f"^{MORE}$": found.pop(MORE)}
+    pattern_schemas = {f"^{MORE}$": schemas.pop(MORE)}
     day = {"type": "string", "pattern": r"^\d{4}-\d{2}-\d{2}$"}
-    more[f"^{CHANGE}$"] = _saved(
+    pattern_schemas[f"^{CHANGE}$"] = _build_saved_section_schema(
         exchange.object_schema({"starts_on": day, "ends_on": day, "reason": _TEXT}, ())
     )
     cells = {r"^ore_\d+_\d+$": _ORE, r"^text_\d+$": _TEXT}
-    more[f"^{AMOUNTS}$"] = _saved(exchange.object_schema({}, ()) | {"patternProperties": cells})
-    return exchange.object_schema(found, ()) | {"patternProperties": more}
+    pattern_schemas[f"^{AMOUNTS}$"] = _build_saved_section_schema(
+        exchange.object_schema({}, ()) | {"patternProperties": cells}
+    )
+    return exchange.object_schema(schemas, ()) | {"patternProperties": pattern_schemas}
 
 
-def _section(section: Section) -> exchange.Json:
-    own = {"patternProperties": {f"^{OWN_NAME}$": _OWN}}
-    return _saved(_budget() if section.key == BUDGET else _rows(section.fields) | own)
+def _build_section_schema(section: Section) -> exchange.Json:
+    custom_questions = {"patternProperties": {f"^{OWN_NAME}$": _OWN}}
+    return _build_saved_section_schema(
+        _build_budget_schema()
+        if section.key == BUDGET
+        else _build_fields_schema(section.fields) | custom_questions
+    )
 
 
-def _saved(content: exchange.Json) -> exchange.Json:
+def _build_saved_section_schema(content: exchange.Json) -> exchange.Json:
     fields = {"content": content, "saved_at": {"$ref": "#/$defs/moment"}, "saved_by": _TEXT}
     return exchange.object_schema(fields, fields)
 
 
-def _rows(fields: Iterable[Field]) -> exchange.Json:
-    return exchange.object_schema({one.name: _answer(one) for one in fields}, ())
+def _build_fields_schema(fields: Iterable[Field]) -> exchange.Json:
+    return exchange.object_schema({field.name: _build_answer_schema(field) for field in fields}, ())
 
 
-def _answer(question: Field) -> exchange.Json:
-    if question.sort is Sort.ROWS:
-        return {"type": "array", "items": _rows(question.fields)}
+def _build_answer_schema(question: Field) -> exchange.Json:
+    if question.sort is FieldType.ROWS:
+        return {"type": "array", "items": _build_fields_schema(question.fields)}
     if question.sort in _MANY:
         return {"type": "array", "items": _WORDS}
     return {"type": ["integer" if question.sort in _WHOLE else "string", "null"]}
 
 
-def _budget() -> exchange.Json:
+def _build_budget_schema() -> exchange.Json:
     amounts = {"type": "object", "additionalProperties": _ORE}
     cost = {"category": _TEXT, "text": _TEXT, "financier": _TEXT, "amounts": amounts}
-    paid = {"financier": _TEXT, "form": _TEXT, "ore": _ORE}
-    whole = {
+    financing = {"financier": _TEXT, "form": _TEXT, "ore": _ORE}
+    budget = {
         "periods": {"type": "array", "items": _WORDS},
         "costs": {"type": "array", "items": exchange.object_schema(cost, cost)},
-        "financing": {"type": "array", "items": exchange.object_schema(paid, paid)},
+        "financing": {"type": "array", "items": exchange.object_schema(financing, financing)},
         "applied": amounts,
     }
-    return exchange.object_schema(whole, whole)
+    return exchange.object_schema(budget, budget)
 
 
-class _Earlier(exchange.Reference):
+class _EarlierApplicationReference(exchange.Reference):
     """A reference to the application that another continues, by case number."""
 
     shape: exchange.Json = BODY.shape
@@ -117,19 +138,19 @@ class _Earlier(exchange.Reference):
 
     def check_in_database(self, file: exchange.ValidationContext, given: Any) -> str | None:
         """Return an error message if the referenced application is not in this database."""
-        found = file.session.scalar(_by_number(given))
-        return None if found else f"ansökan {given} finns inte här. Läs in den först."
+        application_id = file.session.scalar(_select_id_by_case_number(given))
+        return None if application_id else f"ansökan {given} finns inte här. Läs in den först."
 
     def resolve(self, file: transfer.Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the referenced application's id in this database."""
-        return int(file.session.scalars(_by_number(given)).one())
+        return int(file.session.scalars(_select_id_by_case_number(given)).one())
 
 
-def _by_number(number: str) -> Any:
+def _select_id_by_case_number(number: str) -> Any:
     return select(models.Application.id).join(Case).where(Case.number == number)
 
 
-class _Record(exchange.InlineReference):
+class _RecordReference(exchange.InlineReference):
     """A reference to a record in the application's case, registered here without hooks."""
 
     def resolve(self, file: transfer.Importer, given: Any, parent: Any) -> int:  # noqa: ARG002
@@ -139,19 +160,21 @@ class _Record(exchange.InlineReference):
         for record in register_queries.list_records(file.session, case):
             if (record.content, record.dated) == (facts["content"], facts["dated"]):
                 return record.id
-        made = services.register_record(file.session, actor=file.actor, case_id=case, **facts)
+        new_record = services.register_record(file.session, actor=file.actor, case_id=case, **facts)
         file.session.flush()
-        return made.id
+        return new_record.id
 
 
-_NOT_MOVED = {
+_OMITTED_COLUMNS = {
     "moved_in": exchange.Omitted("a grant from before the move is no application, and has no file")
 }
 
 
-def _own(model: Any, *order: str, **more: Any) -> exchange.FilePart:
+def _build_child_part(model: Any, *order: str, **options: Any) -> exchange.FilePart:
     """Build a file part for rows that belong directly to the application."""
-    return exchange.FilePart(model=model, parent="application_id", order=order or ("id",), **more)
+    return exchange.FilePart(
+        model=model, parent="application_id", order=order or ("id",), **options
+    )
 
 
 APPLICATION = exchange.Format(
@@ -166,20 +189,22 @@ APPLICATION = exchange.Format(
         "The file is UTF-8 with sorted keys."
     ),
     key="application",
-    root=exchange.FilePart(model=models.Application, left=_NOT_MOVED),
+    root=exchange.FilePart(model=models.Application, left=_OMITTED_COLUMNS),
     parts={
         # The §§ about the case as they were attested: only one of them can decide (rule DEC).
         "recorded_decisions": exchange.FilePart(
             model=RecordedDecision, parent="case_id", through="case_id", first=True
         ),
-        "sections": _own(models.ApplicationSection, keyed="key", shape=answers),
-        "applied_years": _own(models.AppliedYear, "year"),
-        "places": _own(models.ApplicationPlace, "municipality"),
-        "collaborators": _own(models.Collaborator),
-        "comments": _own(SectionComment),
-        "files": _own(models.ApplicationFile),
-        "submissions": _own(models.Submission, "number"),
-        "completions": _own(
+        "sections": _build_child_part(
+            models.ApplicationSection, keyed="key", shape=build_sections_schema
+        ),
+        "applied_years": _build_child_part(models.AppliedYear, "year"),
+        "places": _build_child_part(models.ApplicationPlace, "municipality"),
+        "collaborators": _build_child_part(models.Collaborator),
+        "comments": _build_child_part(SectionComment),
+        "files": _build_child_part(models.ApplicationFile),
+        "submissions": _build_child_part(models.Submission, "number"),
+        "completions": _build_child_part(
             models.CompletionRequest,
             "number",
             parts={
@@ -188,8 +213,8 @@ APPLICATION = exchange.Format(
                 )
             },
         ),
-        "questions": _own(Question),
-        "preparations": _own(
+        "questions": _build_child_part(Question),
+        "preparations": _build_child_part(
             models.Preparation,
             "number",
             parts={
@@ -198,12 +223,12 @@ APPLICATION = exchange.Format(
                 )
             },
         ),
-        "decisions": _own(
+        "decisions": _build_child_part(
             ApplicationDecision,
             "round",
             "stage",
             "id",
-            left=_NOT_MOVED,
+            left=_OMITTED_COLUMNS,
             parts={
                 "lines": exchange.FilePart(
                     model=GrantLine, parent="decision_id", order=("year", "position")
@@ -211,10 +236,10 @@ APPLICATION = exchange.Format(
                 "letters": exchange.FilePart(model=DecisionLetter, parent="decision_id"),
             },
         ),
-        "agreements": _own(
+        "agreements": _build_child_part(
             Agreement,
             "number",
-            left=_NOT_MOVED,
+            left=_OMITTED_COLUMNS,
             parts={
                 "reports": exchange.FilePart(
                     model=AgreementReport, parent="agreement_id", order=("due_on",)
@@ -226,7 +251,7 @@ APPLICATION = exchange.Format(
         ),
     },
     links={
-        models.Application: _Earlier(),
+        models.Application: _EarlierApplicationReference(),
         Body: BODY,
         models.Call: exchange.InlineReference(
             exchange.FilePart(model=models.Call), same=("title", "opens_on")
@@ -238,7 +263,7 @@ APPLICATION = exchange.Format(
         ),
         MemberOrganisation: MEMBER,
         Person: SOMEBODY,
-        Record: _Record(RECORD, same=()),
+        Record: _RecordReference(RECORD, same=()),
     },
     lists=(SINGLE_FILES,),
     later={
@@ -271,25 +296,28 @@ def export_application(session: Session, name: str) -> bytes:
         NotFound: when there is none.
         DomainError: when several have the name.
     """
-    return transfer.export_file(session, APPLICATION, _named(session, name))
+    return transfer.export_file(session, APPLICATION, _get_by_number_or_name(session, name))
 
 
-def _named(session: Session, name: str) -> models.Application:
-    wanted = cleaning.fold_for_search(name).casefold()
-    made_here = select(models.Application).where(~models.Application.moved_in)
-    numbered = made_here.join(Case).where(text_search.contains(session, name, Case.number))
-    for one in session.scalars(numbered):
-        if one.case and cleaning.fold_for_search(one.case.number).casefold() == wanted:
-            return one
-    rows = session.scalars(
-        made_here.where(models.Application.name == name).order_by(models.Application.id)
+def _get_by_number_or_name(session: Session, name: str) -> models.Application:
+    folded_name = cleaning.fold_for_search(name).casefold()
+    not_imported = select(models.Application).where(~models.Application.moved_in)
+    by_number = not_imported.join(Case).where(text_search.contains(session, name, Case.number))
+    for application in session.scalars(by_number):
+        if (
+            application.case
+            and cleaning.fold_for_search(application.case.number).casefold() == folded_name
+        ):
+            return application
+    applications = session.scalars(
+        not_imported.where(models.Application.name == name).order_by(models.Application.id)
     ).all()
-    if not rows:
+    if not applications:
         raise NotFound
-    if len(rows) > 1:
-        numbers = [row.case.number for row in rows if row.case]
+    if len(applications) > 1:
+        numbers = [row.case.number for row in applications if row.case]
         raise DomainError("application.several", name=name, numbers=", ".join(numbers) or "utkast")
-    return rows[0]
+    return applications[0]
 
 
 def import_application(
@@ -306,61 +334,63 @@ def import_application(
         session,
         APPLICATION,
         content,
-        rules=(_form, _head),
-        here=lambda found: _taken(session, found),
+        rules=(_check_forms, _check_summary_matches_answers),
+        here=lambda parsed: _check_case_number_free(session, parsed),
     )
-    made: models.Application = transfer.Importer(session, actor, APPLICATION, document).run()
+    application: models.Application = transfer.Importer(session, actor, APPLICATION, document).run()
     audit_log.record(
         session,
         actor=actor,
         action="applications.imported",
-        subject=made,
-        sentence=f"läste in ansökan {made.name} från en fil",
+        subject=application,
+        sentence=f"läste in ansökan {application.name} från en fil",
     )
-    return made
+    return application
 
 
-def _taken(session: Session, document: exchange.Json) -> Iterator[JsonProblem]:
+def _check_case_number_free(session: Session, document: exchange.Json) -> Iterator[JsonProblem]:
     """Report an application whose case is here already."""
     case = document["application"]["case"]
     if case and register_queries.find_case(session, case["number"]) is not None:
-        words = f"diarienumret {case['number']} finns redan här."
-        yield JsonProblem("$.application.case.number", words)
+        message = f"diarienumret {case['number']} finns redan här."
+        yield JsonProblem("$.application.case.number", message)
 
 
-def _form(document: exchange.Json) -> Iterator[JsonProblem]:
+def _check_forms(document: exchange.Json) -> Iterator[JsonProblem]:
     version = document["application"]["form_version"]
     if version not in FORMS:
-        known = " eller ".join(map(str, FORMS))
-        yield JsonProblem("$.application.form_version", f"väntade {known}, fann {version}.")
+        known_versions = " eller ".join(map(str, FORMS))
+        yield JsonProblem(
+            "$.application.form_version", f"väntade {known_versions}, fann {version}."
+        )
     call = document["application"]["call"] or {}
-    sent = document["submissions"]
-    asking = {
+    submissions = document["submissions"]
+    holders_by_path = {
         "$.application": document["application"],
         "$.application.call": call,
-        **{f"$.submissions[{at}]": one for at, one in enumerate(sent)},
+        **{f"$.submissions[{index}]": submission for index, submission in enumerate(submissions)},
     }
-    for place, one in asking.items():
+    for path, holder in holders_by_path.items():
         try:
-            read(LATEST_FORM, one.get("own_form"))
+            deserialize_form(LATEST_FORM, holder.get("own_form"))
         except ValueError:
-            yield JsonProblem(f"{place}.own_form", "väntade ett formulär som Klubba har skrivit.")
+            yield JsonProblem(f"{path}.own_form", "väntade ett formulär som Klubba har skrivit.")
 
 
-def _head(document: exchange.Json) -> Iterator[JsonProblem]:
+def _check_summary_matches_answers(document: exchange.Json) -> Iterator[JsonProblem]:
     """Report amounts and kommuner that disagree with the answers they are derived from."""
-    answers = {key: one["content"] for key, one in document["sections"].items()}
-    budget = budget_of(answers.get("budget"))
+    answers = {key: section["content"] for key, section in document["sections"].items()}
+    budget = read_budget(answers.get("budget"))
     with suppress(ValueError):  # what cannot be read is reported as no such form, or as other sums
-        if change := read(LATEST_FORM, document["application"].get("own_form")).change:
-            budget = replace(budget, applied=applied_by_year(change, answers))
+        if change := deserialize_form(LATEST_FORM, document["application"].get("own_form")).change:
+            budget = replace(budget, applied=sum_applied_by_year(change, answers))
     years = {row["year"]: row["ore"] for row in document["applied_years"]}
     if years != dict(budget.applied):
         yield JsonProblem("$.applied_years", "väntade samma belopp som i $.sections.budget.")
     if document["application"]["applied_ore"] != budget.total_applied:
         expected = f"väntade {budget.total_applied}, summan av det sökta i budgeten."
         yield JsonProblem("$.application.applied_ore", expected)
-    head = answers.get("initiative", {})
+    initiative = answers.get("initiative", {})
     places = {row["municipality"] for row in document["places"]}
-    if places != set(head.get("municipalities") or ()):
+    if places != set(initiative.get("municipalities") or ()):
         yield JsonProblem("$.places", "väntade samma kommuner som i $.sections.initiative.")

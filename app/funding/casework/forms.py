@@ -9,11 +9,11 @@ from wtforms import SearchField, SelectField
 from app.funding.applications import domain
 from app.funding.applications.domain import ApplicationKind, InitiativeDirection
 from app.funding.applications.forms import NumbersForm
-from app.funding.casework.domain.lists import STANDING_WORDS, StateGroup, Wanted
+from app.funding.casework.domain.lists import STATE_GROUP_LABELS, ApplicationFilter, StateGroup
 from app.kernel.http.forms import Form, LongTextField, TextField
 from app.kernel.text.cleaning import clean_query
 
-_MOST = 2_000
+_MAX_REASON_LENGTH = 2_000
 
 
 class DismissForm(NumbersForm):
@@ -24,7 +24,7 @@ class DismissForm(NumbersForm):
     reason = LongTextField(
         "Skäl",
         "Skriv varför ansökan avskrivs. Den sökande får läsa det.",
-        limit=_MOST,
+        limit=_MAX_REASON_LENGTH,
         description="Den sökande får skälet med e-post, och det står i ärendet.",
     )
 
@@ -35,7 +35,7 @@ class PartiesForm(Form):
     reason = LongTextField(
         "Skäl",
         "Skriv varför det räcker med ett slags part.",
-        limit=_MOST,
+        limit=_MAX_REASON_LENGTH,
         description="Skälet står i ansökans händelser.",
     )
 
@@ -43,12 +43,12 @@ class PartiesForm(Form):
 E = TypeVar("E", bound=StrEnum)
 
 
-def _choice(kinds: type[E], text: str | None) -> E | None:
-    return kinds(text) if text in set(kinds) else None
+def _parse_enum(enum_class: type[E], text: str | None) -> E | None:
+    return enum_class(text) if text in set(enum_class) else None
 
 
-def _words(first: str, words: dict[Any, str]) -> dict[str, str]:
-    return {"": first} | {str(value): word for value, word in words.items()}
+def _build_choices(blank_label: str, labels: dict[Any, str]) -> dict[str, str]:
+    return {"": blank_label} | {str(value): label for value, label in labels.items()}
 
 
 class ListForm(Form):
@@ -58,10 +58,14 @@ class ListForm(Form):
         "Sök", filters=[clean_query], description="Namn, sökande eller diarienummer."
     )
     year = SelectField("Inkommen år", validate_choice=False)
-    standing = SelectField("Status", choices=_words("Alla", STANDING_WORDS), validate_choice=False)
-    kind = SelectField("Typ", choices=_words("Alla", domain.KIND_WORDS), validate_choice=False)
+    standing = SelectField(
+        "Status", choices=_build_choices("Alla", STATE_GROUP_LABELS), validate_choice=False
+    )
+    kind = SelectField(
+        "Typ", choices=_build_choices("Alla", domain.KIND_WORDS), validate_choice=False
+    )
     direction = SelectField(
-        "Inriktning", choices=_words("Alla", domain.DIRECTION_WORDS), validate_choice=False
+        "Inriktning", choices=_build_choices("Alla", domain.DIRECTION_WORDS), validate_choice=False
     )
     municipality = SelectField("Kommun", validate_choice=False)
 
@@ -73,16 +77,16 @@ class ListForm(Form):
         form.municipality.choices = {"": "Alla"} | {name: name for name in municipalities}
         return form
 
-    def to_wanted(self) -> Wanted:
+    def to_filter(self) -> ApplicationFilter:
         """Convert the input to a filter, ignoring invalid values."""
         years = self.year.choices or {}
         kommuner = self.municipality.choices or {}
-        return Wanted(
+        return ApplicationFilter(
             text=self.text.data or "",
             year=int(self.year.data) if self.year.data and self.year.data in years else None,
-            standing=_choice(StateGroup, self.standing.data),
-            kind=_choice(ApplicationKind, self.kind.data),
-            direction=_choice(InitiativeDirection, self.direction.data),
+            standing=_parse_enum(StateGroup, self.standing.data),
+            kind=_parse_enum(ApplicationKind, self.kind.data),
+            direction=_parse_enum(InitiativeDirection, self.direction.data),
             municipality=self.municipality.data if self.municipality.data in kommuner else "",
         )
 

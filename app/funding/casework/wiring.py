@@ -6,7 +6,7 @@ from app.association.register import services as register
 from app.association.reminders import services as reminders
 from app.funding.applications import policies
 from app.funding.casework import cli
-from app.funding.casework.queries.tasks import cases_to_register
+from app.funding.casework.queries.tasks import select_unregistered_case_ids
 from app.funding.casework.routes import applicant_page, intake, lists, open_data, tasks, workspace
 from app.funding.casework.services.reminders import awaited
 from app.kernel.core import hooks
@@ -17,14 +17,14 @@ from app.kernel.http.authz import PUBLIC
 def init_app(app: Flask) -> None:
     app.register_blueprint(open_data.grants)
     cli.init_app(app)
-    register.matter_panels.subscribe(workspace.matter_panel)
-    register.case_panels.subscribe(workspace.application_panel)
-    register.case_deadlines.subscribe(tasks.deadlines)
-    register.unregistered_cases.subscribe(cases_to_register)
-    hooks.tasks.subscribe(tasks.preparation_tasks)
-    hooks.tasks.subscribe(tasks.handling_tasks)
-    hooks.tasks.subscribe(tasks.board_tasks)
-    hooks.tasks.subscribe(tasks.applicant_tasks)
+    register.matter_panels.subscribe(workspace.build_matter_panel)
+    register.case_panels.subscribe(workspace.build_application_panel)
+    register.case_deadlines.subscribe(tasks.map_case_deadlines)
+    register.unregistered_cases.subscribe(select_unregistered_case_ids)
+    hooks.tasks.subscribe(tasks.list_preparation_tasks)
+    hooks.tasks.subscribe(tasks.list_handling_tasks)
+    hooks.tasks.subscribe(tasks.list_post_decision_tasks)
+    hooks.tasks.subscribe(tasks.list_applicant_tasks)
     reminders.awaited.subscribe(awaited)
     menu.add_item(
         app,

@@ -7,7 +7,7 @@ from typing import Any, TypeVar
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.funding.figures.domain import BreakdownChoice, FigureCount, with_usual
+from app.funding.figures.domain import BreakdownChoice, FigureCount, merge_with_default_choices
 from app.funding.figures.domain.goals import JudgedGoal
 from app.funding.figures.models import Breakdown, Figure, Goal
 from app.kernel.database import db
@@ -15,39 +15,43 @@ from app.kernel.database import db
 V = TypeVar("V", BreakdownChoice, FigureCount, JudgedGoal)
 
 
-def _columns(model: type, value: type[V]) -> list[Any]:
-    return [getattr(model, one.name) for one in fields(value)]
+def _list_columns(model: type, value_class: type[V]) -> list[Any]:
+    return [getattr(model, field.name) for field in fields(value_class)]
 
 
-def choices(session: Session) -> list[BreakdownChoice]:
+def list_breakdown_choices(session: Session) -> list[BreakdownChoice]:
     """Return the breakdowns of all years, in the order that they are asked for."""
-    rows = select(*_columns(Breakdown, BreakdownChoice)).order_by(Breakdown.id)
-    return with_usual(db.fetch_all(session, BreakdownChoice, rows))
+    query = select(*_list_columns(Breakdown, BreakdownChoice)).order_by(Breakdown.id)
+    return merge_with_default_choices(db.fetch_all(session, BreakdownChoice, query))
 
 
-def breakdown(session: Session, key: str) -> Breakdown | None:
+def find_breakdown(session: Session, key: str) -> Breakdown | None:
     """Return a breakdown's row; a default one has none until it is edited."""
     return session.scalar(select(Breakdown).where(Breakdown.key == key))
 
 
-def is_used(session: Session, key: str) -> bool:
+def is_breakdown_used(session: Session, key: str) -> bool:
     """Return whether any stored figure uses this breakdown."""
     return session.scalar(select(Figure.id).where(Figure.breakdown == key).limit(1)) is not None
 
 
-def counts(session: Session, batch_ids: Collection[int]) -> dict[int, list[FigureCount]]:
-    return _by_batch(session, Figure, FigureCount, batch_ids)
+def map_counts_by_batch(
+    session: Session, batch_ids: Collection[int]
+) -> dict[int, list[FigureCount]]:
+    return _load_by_batch(session, Figure, FigureCount, batch_ids)
 
 
-def goals(session: Session, batch_ids: Collection[int]) -> dict[int, list[JudgedGoal]]:
-    return _by_batch(session, Goal, JudgedGoal, batch_ids)
+def map_goals_by_batch(session: Session, batch_ids: Collection[int]) -> dict[int, list[JudgedGoal]]:
+    return _load_by_batch(session, Goal, JudgedGoal, batch_ids)
 
 
-def _by_batch(
-    session: Session, model: type[Figure | Goal], value: type[V], batch_ids: Collection[int]
+def _load_by_batch(
+    session: Session, model: type[Figure | Goal], value_class: type[V], batch_ids: Collection[int]
 ) -> dict[int, list[V]]:
-    found: dict[int, list[V]] = {one: [] for one in batch_ids}
-    rows = select(model.batch_id, *_columns(model, value)).where(model.batch_id.in_(batch_ids))
-    for row in session.execute(rows.order_by(model.id)):
-        found[row.batch_id].append(db.from_row(value, row))
-    return found
+    values_by_batch: dict[int, list[V]] = {batch_id: [] for batch_id in batch_ids}
+    query = select(model.batch_id, *_list_columns(model, value_class)).where(
+        model.batch_id.in_(batch_ids)
+    )
+    for row in session.execute(query.order_by(model.id)):
+        values_by_batch[row.batch_id].append(db.from_row(value_class, row))
+    return values_by_batch

@@ -23,7 +23,7 @@ class BreakdownForm(InlineConflictForm):
     name = TextField("Namn", "Skriv vad alternativet ska heta.", limit=80)
     common = RadioField(
         "Räknas som",
-        choices={one.value: word for one, word in domain.COMMON_WORDS.items()},
+        choices={common.value: label for common, label in domain.COMMON_WORDS.items()},
         description="Gör att åren kan jämföras även när förbundet byter indelning.",
     )
     first_year = WholeNumberField("Första år", _YEAR)
@@ -46,7 +46,7 @@ def index() -> ViewResponse:
     """List the breakdown options that owners choose among in their reports."""
     return render_template(
         "funding/figures/index.html",
-        choices=queries.choices(db.session()),
+        choices=queries.list_breakdown_choices(db.session()),
         new=_NEW,
         listings=domain.LISTING_WORDS,
         classes=domain.COMMON_WORDS,
@@ -58,15 +58,19 @@ def index() -> ViewResponse:
 @requires(domain.EDIT_BREAKDOWNS)
 def edit(key: str) -> ViewResponse:
     """Add or change a breakdown."""
-    known = {one.key: one for one in queries.choices(db.session())}
-    found = domain.BreakdownChoice("", _NEW[key], "") if key in _NEW else db.or_404(known.get(key))
-    form = BreakdownForm(obj=found)
-    if found.listing is domain.Listing.REFERRER:
+    choice_by_key = {option.key: option for option in queries.list_breakdown_choices(db.session())}
+    choice = (
+        domain.BreakdownChoice("", _NEW[key], "")
+        if key in _NEW
+        else db.or_404(choice_by_key.get(key))
+    )
+    form = BreakdownForm(obj=choice)
+    if choice.listing is domain.Listing.REFERRER:
         del form.common
     if form.validate_on_submit() and form.run_service(
-        services.save_breakdown, actor=require_actor(), choice=form.choice(found)
+        services.save_breakdown, actor=require_actor(), choice=form.choice(choice)
     ):
         return flash_and_redirect("Alternativet är sparat.", "figures.index")
     return form.render(
-        "funding/figures/edit.html", choice=found, listing=domain.LISTING_WORDS[found.listing]
+        "funding/figures/edit.html", choice=choice, listing=domain.LISTING_WORDS[choice.listing]
     )

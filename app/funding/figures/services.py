@@ -14,7 +14,7 @@ from app.documents.files import services as files
 from app.documents.kinds import RAPPORT
 from app.documents.word import Properties
 from app.funding.figures import domain, queries
-from app.funding.figures.documents import Block, context, workbook
+from app.funding.figures.documents import Block, build_report_context, build_workbook
 from app.funding.figures.domain.exhibits import Table, WholeDocument
 from app.funding.figures.domain.goals import JudgedGoal
 from app.funding.figures.models import Breakdown, Figure, FigureBatch, Goal
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
 
-_note = audit_log.Recorder("breakdown")
+_record_audit = audit_log.Recorder("breakdown")
 
 
 def save_batch(
@@ -53,8 +53,8 @@ def save_batch(
     )
     session.add(batch)
     session.flush()
-    session.add_all(Figure(batch_id=batch.id, **asdict(one)) for one in counts)
-    session.add_all(Goal(batch_id=batch.id, **asdict(one)) for one in goals)
+    session.add_all(Figure(batch_id=batch.id, **asdict(count)) for count in counts)
+    session.add_all(Goal(batch_id=batch.id, **asdict(goal)) for goal in goals)
     return batch
 
 
@@ -66,52 +66,62 @@ def save_breakdown(
     Raises:
         DomainError: ``breakdown.unknown_stays``, ``.twice``, ``.years``, ``.used``.
     """
-    others = {one.key: one for one in queries.choices(session)}
+    others = {option.key: option for option in queries.list_breakdown_choices(session)}
     before = others.pop(choice.key, None)
     if choice.key in domain.UNKNOWN:
         raise DomainError("breakdown.unknown_stays")
-    names = {one.name.casefold() for one in others.values() if one.listing is choice.listing}
+    names = {
+        option.name.casefold() for option in others.values() if option.listing is choice.listing
+    }
     if choice.name.casefold() in names:
         raise DomainError("breakdown.twice", field="name")
     if choice.last_year and not choice.is_asked_in(choice.last_year):
         raise DomainError("breakdown.years", field="last_year")
-    if before and before.common is not choice.common and queries.is_used(session, choice.key):
+    if (
+        before
+        and before.common is not choice.common
+        and queries.is_breakdown_used(session, choice.key)
+    ):
         raise DomainError("breakdown.used", field="common")
     choice = choice if before else replace(choice, key=f"own{len(others)}")
-    row = queries.breakdown(session, choice.key) or Breakdown()
+    row = queries.find_breakdown(session, choice.key) or Breakdown()
     for name, value in asdict(choice).items():
         setattr(row, name, value)
     session.add(row)
-    did = f"{'ändrade' if before else 'lade till'} {choice.name} i rapporternas indelningar"
-    _note(session, actor, row, "saved", did, before=asdict(before) if before else {})
+    log_text = f"{'ändrade' if before else 'lade till'} {choice.name} i rapporternas indelningar"
+    _record_audit(session, actor, row, "saved", log_text, before=asdict(before) if before else {})
     return choice
 
 
-def as_workbook(title: str, tables: Iterable[Table]) -> bytes:
+def render_workbook(title: str, tables: Iterable[Table]) -> bytes:
     """Return the tables as an Excel file, a sheet for each."""
-    return workbook(title, tables, clock.today())
+    return build_workbook(title, tables, clock.today())
 
 
-def as_word(session: Session, paper: WholeDocument) -> bytes:
+def render_word(session: Session, document: WholeDocument) -> bytes:
     """Render a document in the association's Word template, reproducibly byte for byte."""
-    return files.render_document(session, RAPPORT, *_for_word(session, paper)).content
+    return files.render_document(session, RAPPORT, *_build_word_inputs(session, document)).content
 
 
-def keep_as_word(
+def store_as_word(
     session: Session,
-    paper: WholeDocument,
+    document: WholeDocument,
     *,
     actor: Actor | None,
     filename: str,
     after: FileVersion | None = None,
 ) -> FileVersion:
     """Store a document as a Word file: a new one, or a new version ``after`` another."""
-    data, properties = _for_word(session, paper)
+    template_data, properties = _build_word_inputs(session, document)
     return files.render_and_store(
-        session, RAPPORT, data, properties, actor=actor, filename=filename, after=after
+        session, RAPPORT, template_data, properties, actor=actor, filename=filename, after=after
     )
 
 
-def _for_word(session: Session, paper: WholeDocument) -> tuple[Block, Properties]:
-    data = context(paper, organisation.get_association(session), "Styrelsen")
-    return data, RAPPORT.properties(data, datetime.combine(paper.day, time(12), UTC))
+def _build_word_inputs(session: Session, document: WholeDocument) -> tuple[Block, Properties]:
+    template_data = build_report_context(
+        document, organisation.get_association(session), "Styrelsen"
+    )
+    return template_data, RAPPORT.properties(
+        template_data, datetime.combine(document.day, time(12), UTC)
+    )

@@ -59,20 +59,20 @@ class InitiativePanel:
     tasks: tuple[Task, ...] = ()
 
 
-def _agreed(facts: InitiativeFacts) -> str | None:
+def _guard_agreement_signed(facts: InitiativeFacts) -> str | None:
     """Keep an initiative from starting without a signed agreement (rule AGR)."""
     return None if facts.agreement_signed else "initiative.no_agreement"
 
 
-def _time_has_come(facts: InitiativeFacts) -> str | None:
+def _guard_start_date_reached(facts: InitiativeFacts) -> str | None:
     return None if facts.today >= facts.starts_on else "initiative.too_early"
 
 
-def _still_wanted(facts: InitiativeFacts) -> str | None:
+def _guard_not_being_cancelled(facts: InitiativeFacts) -> str | None:
     return "initiative.being_changed" if facts.being_cancelled else None
 
 
-def _no_change_waits(facts: InitiativeFacts) -> str | None:
+def _guard_no_pending_change(facts: InitiativeFacts) -> str | None:
     return "initiative.being_changed" if facts.being_changed else None
 
 
@@ -84,16 +84,19 @@ INITIATIVE_MACHINE: StateMachine[InitiativeState, InitiativeEvent, InitiativeFac
             InitiativeState.AGREED,
             InitiativeEvent.START,
             InitiativeState.RUNNING,
-            (_agreed, _time_has_come, _still_wanted),
+            (_guard_agreement_signed, _guard_start_date_reached, _guard_not_being_cancelled),
         ),
         Transition(
-            InitiativeState.RUNNING, InitiativeEvent.END, InitiativeState.ENDED, (_no_change_waits,)
+            InitiativeState.RUNNING,
+            InitiativeEvent.END,
+            InitiativeState.ENDED,
+            (_guard_no_pending_change,),
         ),
         Transition(InitiativeState.AGREED, InitiativeEvent.CANCEL, InitiativeState.CANCELLED),
     ],
 )
 
-OVER = frozenset({InitiativeState.ENDED, InitiativeState.CANCELLED})
+FINISHED_STATES = frozenset({InitiativeState.ENDED, InitiativeState.CANCELLED})
 
 STATE_WORDS = {
     InitiativeState.AGREED: "Överenskommelse",
@@ -103,7 +106,7 @@ STATE_WORDS = {
 }
 
 
-def status_word(state: InitiativeState, ends_on: date, today: date) -> str:
+def get_status_label(state: InitiativeState, ends_on: date, today: date) -> str:
     """Return a status label that is right even before the office records start or end."""
     if state is InitiativeState.RUNNING and ends_on < today:
         return "Slutredovisas"
@@ -137,17 +140,17 @@ SENTENCES = {
 }
 
 
-def owns(actor: Actor | None, obj: object | None) -> bool:
+def is_on_owner_side(actor: Actor | None, obj: object | None) -> bool:
     """Allow a person on the owner's side of this initiative."""
     if actor is None:
         return False
     return not isinstance(obj, InitiativeAccess) or actor.person_id in obj.owner_side
 
 
-owner = has_role(Role.APPLICANT)
+has_applicant_role = has_role(Role.APPLICANT)
 
 # The list: those on the owner's side see their own.
-SEE_INITIATIVES = permission("followup.see", is_office, is_board, is_auditor, owner)
-READ_INITIATIVE = permission("followup.read", is_office, is_board, is_auditor, owns)
+SEE_INITIATIVES = permission("followup.see", is_office, is_board, is_auditor, has_applicant_role)
+READ_INITIATIVE = permission("followup.read", is_office, is_board, is_auditor, is_on_owner_side)
 HANDLE_INITIATIVE = permission("followup.handle", is_office)
-EXTEND_INITIATIVE = permission("followup.extend", is_office, (owner, owns))
+EXTEND_INITIATIVE = permission("followup.extend", is_office, (has_applicant_role, is_on_owner_side))

@@ -22,10 +22,10 @@ class GoalForm(wtforms.Form):
     def validate(self, extra_validators: None = None) -> bool:  # type: ignore[override]
         """Refuse a row without its goal, or with a personnummer (rule F4)."""
         super().validate(extra_validators)
-        written = " ".join(filter(None, self.data.values()))
-        if written and not self.goal.data:
+        row_text = " ".join(filter(None, self.data.values()))
+        if row_text and not self.goal.data:
             self.goal.errors = ["Skriv målet, eller töm raden."]
-        elif find_personal_numbers(written):
+        elif find_personal_numbers(row_text):
             self.goal.errors = ["Ta bort det som ser ut som ett personnummer."]
         return not self.errors
 
@@ -33,7 +33,10 @@ class GoalForm(wtforms.Form):
 class DescriptionForm(InlineConflictForm):
     """The direction, and the goals that reports are written against."""
 
-    direction = RadioField("Inriktning", choices={str(k): w for k, w in DIRECTION_WORDS.items()})
+    direction = RadioField(
+        "Inriktning",
+        choices={str(direction): label for direction, label in DIRECTION_WORDS.items()},
+    )
     goals = FieldList(FormField(GoalForm), min_entries=_ROWS, max_entries=_ROWS)
 
     @property

@@ -19,10 +19,10 @@ from app.funding.agreements.models import Agreement, AgreementReport
 from app.funding.applications import models
 from app.funding.applications import queries as applications
 from app.funding.applications.domain import GRANTED, WriterPart
-from app.funding.applications.domain.budget import budget_of
-from app.funding.applications.domain.changes import Line, Topic, by_year
+from app.funding.applications.domain.budget import read_budget
+from app.funding.applications.domain.changes import Line, Topic, sum_by_year
 from app.funding.applications.queries import TOPIC
-from app.funding.initiatives.domain import HANDED_OVER, OVER, InitiativeAccess
+from app.funding.initiatives.domain import FINISHED_STATES, HANDED_OVER, InitiativeAccess
 from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.queries import open_data
@@ -32,9 +32,9 @@ from app.kernel.core.errors import NotFound
 from app.kernel.database import audit_log, db
 
 
-def initiative(session: Session, initiative_id: int) -> Initiative:
+def get_initiative(session: Session, initiative_id: int) -> Initiative:
     """Return one initiative with its application and extensions; raises NotFound."""
-    found = session.get(
+    initiative = session.get(
         Initiative,
         initiative_id,
         options=[
@@ -43,24 +43,24 @@ def initiative(session: Session, initiative_id: int) -> Initiative:
             selectinload(Initiative.extensions).joinedload(InitiativeExtension.application),
         ],
     )
-    return db.or_404(found)
+    return db.or_404(initiative)
 
 
-def initiatives(session: Session, actor: Actor, *, everything: bool) -> Sequence[Initiative]:
+def list_initiatives(session: Session, actor: Actor, *, everything: bool) -> Sequence[Initiative]:
     """Return the initiatives, running ones first; only the person's own unless ``everything``."""
-    ended = case((Initiative.state.in_(OVER), 1), else_=0)
+    ended_last = case((Initiative.state.in_(FINISHED_STATES), 1), else_=0)
     statement = select(Initiative).order_by(
-        ended, Initiative.ends_on.desc(), Initiative.name, Initiative.id
+        ended_last, Initiative.ends_on.desc(), Initiative.name, Initiative.id
     )
     if not everything:
-        statement = statement.where(owned_by(actor.person_id))
+        statement = statement.where(build_owned_filter(actor.person_id))
     return session.scalars(statement.options(joinedload(Initiative.case))).all()
 
 
-def every(session: Session) -> Sequence[Initiative]:
+def list_all_initiatives(session: Session) -> Sequence[Initiative]:
     """List all initiatives, each with the application that it began with."""
-    asked = select(Initiative).options(joinedload(Initiative.application))
-    return session.scalars(asked.order_by(Initiative.id)).all()
+    query = select(Initiative).options(joinedload(Initiative.application))
+    return session.scalars(query.order_by(Initiative.id)).all()
 
 
 def list_with_extensions(session: Session, *where: ColumnElement[bool]) -> Sequence[Initiative]:
@@ -72,20 +72,23 @@ def select_with_extensions(*where: ColumnElement[bool]) -> Select[Initiative]:
     return statement.order_by(Initiative.id)
 
 
-def owned_by(person_id: int, *, writing: bool = False) -> ColumnElement[bool]:
+def build_owned_filter(person_id: int, *, writing: bool = False) -> ColumnElement[bool]:
     """Build the SQL condition for initiatives where a person is on the owner's side.
 
     With ``writing``, commenters do not count.
     """
-    without = {WriterPart.FORMER, WriterPart.COMMENT} if writing else {WriterPart.FORMER}
-    own = select(models.Collaborator.application_id).where(
-        models.Collaborator.person_id == person_id, models.Collaborator.part.not_in(sorted(without))
+    excluded_parts = {WriterPart.FORMER, WriterPart.COMMENT} if writing else {WriterPart.FORMER}
+    own_application_ids = select(models.Collaborator.application_id).where(
+        models.Collaborator.person_id == person_id,
+        models.Collaborator.part.not_in(sorted(excluded_parts)),
     )
-    sides = _sides()
-    return Initiative.id.in_(select(sides.c.initiative_id).where(sides.c.application_id.in_(own)))
+    sides = _select_owner_side_applications()
+    return Initiative.id.in_(
+        select(sides.c.initiative_id).where(sides.c.application_id.in_(own_application_ids))
+    )
 
 
-def signed_applications() -> Subquery:
+def select_signed_applications() -> Subquery:
     """Build a subquery of (application id, initiative id) for every signed application."""
     return (
         select(Initiative.application_id, Initiative.id.label("initiative_id"))
@@ -94,12 +97,12 @@ def signed_applications() -> Subquery:
     )
 
 
-def _sides() -> Subquery:
+def _select_owner_side_applications() -> Subquery:
     """Build a subquery of the current owner's applications, whose writers are its side.
 
     Other short changes only borrow the people, so that one who leaves is removed only once.
     """
-    parts = signed_applications()
+    signed = select_signed_applications()
     taken_over = (
         select(InitiativeExtension.initiative_id, func.max(models.Application.id).label("since"))
         .join(models.Application, models.Application.id == InitiativeExtension.application_id)
@@ -109,9 +112,9 @@ def _sides() -> Subquery:
     )
     since = func.coalesce(taken_over.c.since, 0)
     return (
-        select(parts)
-        .join(models.Application, models.Application.id == parts.c.application_id)
-        .outerjoin(taken_over, taken_over.c.initiative_id == parts.c.initiative_id)
+        select(signed)
+        .join(models.Application, models.Application.id == signed.c.application_id)
+        .outerjoin(taken_over, taken_over.c.initiative_id == signed.c.initiative_id)
         .where(
             (models.Application.id == since) | ((models.Application.id > since) & TOPIC.is_(None))
         )
@@ -119,10 +122,12 @@ def _sides() -> Subquery:
     )
 
 
-def owner_side(session: Session, found: Initiative) -> list[models.Collaborator]:
+def list_owner_side(session: Session, initiative: Initiative) -> list[models.Collaborator]:
     """List each person on the owner's side once, with their most recent part."""
     return db.memoize(
-        session, f"owner side {found.id}", lambda: list_owner_sides(session, [found])[found.id]
+        session,
+        f"owner side {initiative.id}",
+        lambda: list_owner_sides(session, [initiative])[initiative.id],
     )
 
 
@@ -138,7 +143,7 @@ def list_owner_sides(
 
 @db.prepared
 def _select_owner_sides(*, ids: list[int]) -> db.Statement:
-    sides = _sides()
+    sides = _select_owner_side_applications()
     return (
         select(models.Collaborator, sides.c.initiative_id)
         .join(sides, sides.c.application_id == models.Collaborator.application_id)
@@ -148,27 +153,30 @@ def _select_owner_sides(*, ids: list[int]) -> db.Statement:
     )
 
 
-def former_owners(session: Session, found: Initiative) -> list[tuple[str, Person]]:
+def list_former_owners(session: Session, initiative: Initiative) -> list[tuple[str, Person]]:
     """List (former owner's name, person) for those who have handed the initiative over."""
-    changes = {one.application_id: one.application.form.change for one in found.extensions}
-    rows = select(models.Collaborator).where(
+    changes = {
+        extension.application_id: extension.application.form.change
+        for extension in initiative.extensions
+    }
+    query = select(models.Collaborator).where(
         models.Collaborator.application_id.in_(changes),
         models.Collaborator.part == WriterPart.FORMER,
     )
     return [
-        (change.before.owner, one.person)
-        for one in session.scalars(rows.order_by(models.Collaborator.id))
-        if (change := changes[one.application_id])
+        (change.before.owner, collaborator.person)
+        for collaborator in session.scalars(query.order_by(models.Collaborator.id))
+        if (change := changes[collaborator.application_id])
     ]
 
 
 def is_marked_case() -> ColumnElement[bool]:
     """Build the SQL condition for initiatives with a confidential case (rule O3)."""
-    parts = signed_applications()
+    signed = select_signed_applications()
     application, its_case = aliased(models.Application), aliased(Case)
     return Initiative.id.in_(
-        select(parts.c.initiative_id)
-        .join(application, application.id == parts.c.application_id)
+        select(signed.c.initiative_id)
+        .join(application, application.id == signed.c.application_id)
         .join(its_case, its_case.id == application.case_id)
         .where(its_case.confidentiality_provision != "")
     )
@@ -181,9 +189,11 @@ def list_closed_ids(session: Session, actor: Actor) -> frozenset[int]:
     """
     if actor.may(READ_REGISTER):
         return frozenset()
-    closed = select(Initiative.id).where(is_marked_case(), ~owned_by(actor.person_id, writing=True))
+    query = select(Initiative.id).where(
+        is_marked_case(), ~build_owned_filter(actor.person_id, writing=True)
+    )
     key = f"closed initiatives {actor.person_id}"
-    return db.memoize(session, key, lambda: frozenset(session.scalars(closed)))
+    return db.memoize(session, key, lambda: frozenset(session.scalars(query)))
 
 
 def list_events(
@@ -197,59 +207,63 @@ def list_events(
     return () if is_closed else audit_log.list_entries(session, initiative)
 
 
-def owners_application(found: Initiative) -> models.Application:
+def get_current_owner_application(initiative: Initiative) -> models.Application:
     """Return the application in which the current owner named its people and account."""
-    handed = [one.application for one in found.extensions if one.application.topic is Topic.OWNER]
-    return handed[-1] if handed else found.application
+    handovers = [
+        extension.application
+        for extension in initiative.extensions
+        if extension.application.topic is Topic.OWNER
+    ]
+    return handovers[-1] if handovers else initiative.application
 
 
-def initiative_of(session: Session, application_id: int) -> Initiative | None:
+def find_initiative_for_application(session: Session, application_id: int) -> Initiative | None:
     """Return the initiative that an application began or has been added to, or None."""
-    extended = select(InitiativeExtension.initiative_id).where(
+    extended_ids = select(InitiativeExtension.initiative_id).where(
         InitiativeExtension.application_id == application_id
     )
     return session.scalar(
         select(Initiative).where(
-            (Initiative.application_id == application_id) | Initiative.id.in_(extended)
+            (Initiative.application_id == application_id) | Initiative.id.in_(extended_ids)
         )
     )
 
 
-def moved_in_with(session: Session, case_id: int) -> int | None:
+def find_imported_application_id(session: Session, case_id: int) -> int | None:
     """Return the application id of the initiative imported with a case, or None."""
-    own = select(Initiative.application_id).filter_by(case_id=case_id, moved_in=True)
-    return db.memoize(session, f"moved in with {case_id}", lambda: session.scalar(own))
+    query = select(Initiative.application_id).filter_by(case_id=case_id, moved_in=True)
+    return db.memoize(session, f"moved in with {case_id}", lambda: session.scalar(query))
 
 
-def granted_in(session: Session, case_id: int) -> int | None:
+def find_application_id_for_case(session: Session, case_id: int) -> int | None:
     """Return the id of a case's application, including an imported grant's placeholder."""
-    application = applications.application_of_case(session, case_id)
-    return application.id if application else moved_in_with(session, case_id)
+    application = applications.find_application_for_case(session, case_id)
+    return application.id if application else find_imported_application_id(session, case_id)
 
 
-def open_initiatives(session: Session) -> dict[int, Initiative]:
+def map_public_initiatives(session: Session) -> dict[int, Initiative]:
     """Map application ids to their initiatives, except secret or masked ones (rule O2)."""
-    return db.memoize(session, "open initiatives", lambda: _load_open_initiatives(session))
+    return db.memoize(session, "open initiatives", lambda: _load_public_initiatives(session))
 
 
-def _load_open_initiatives(session: Session) -> dict[int, Initiative]:
-    parts = signed_applications()
+def _load_public_initiatives(session: Session) -> dict[int, Initiative]:
+    signed = select_signed_applications()
     rows = session.execute(
-        select(parts.c.application_id, parts.c.initiative_id, Case.confidentiality_provision)
-        .join(models.Application, models.Application.id == parts.c.application_id)
+        select(signed.c.application_id, signed.c.initiative_id, Case.confidentiality_provision)
+        .join(models.Application, models.Application.id == signed.c.application_id)
         .join(Case, Case.id == models.Application.case_id)
     ).all()
-    known = {row.id: row for row in list_with_extensions(session)}
-    masked = open_data.unnamed(session)
-    marked = {
+    initiative_by_id = {row.id: row for row in list_with_extensions(session)}
+    masked_ids = open_data.get_unnamed_application_ids(session)
+    secret_ids = {
         row.initiative_id
         for row in rows
-        if row.confidentiality_provision or row.application_id in masked
+        if row.confidentiality_provision or row.application_id in masked_ids
     }
     return {
-        row.application_id: known[row.initiative_id]
+        row.application_id: initiative_by_id[row.initiative_id]
         for row in rows
-        if row.initiative_id not in marked
+        if row.initiative_id not in secret_ids
     }
 
 
@@ -261,7 +275,7 @@ def list_secret_names(session: Session) -> frozenset[str]:
     """
 
     def load() -> frozenset[str]:
-        unnamed_ids = sorted(open_data.unnamed(session))
+        unnamed_ids = sorted(open_data.get_unnamed_application_ids(session))
         return _list_names(session, _select_secret_names(unnamed_ids=unnamed_ids))
 
     return db.memoize(session, "secret names", load)
@@ -283,11 +297,13 @@ def _list_names(session: Session, statement: db.Statement | db.BoundStatement) -
 
 
 def _select_names(is_secret: ColumnElement[bool]) -> db.Statement:
-    application, parts = models.Application, signed_applications()
-    secret_ids = select(parts.c.initiative_id).where(
-        parts.c.application_id.in_(select(application.id).where(is_secret))
+    application, signed = models.Application, select_signed_applications()
+    secret_ids = select(signed.c.initiative_id).where(
+        signed.c.application_id.in_(select(application.id).where(is_secret))
     )
-    their_applications = select(parts.c.application_id).where(parts.c.initiative_id.in_(secret_ids))
+    their_applications = select(signed.c.application_id).where(
+        signed.c.initiative_id.in_(secret_ids)
+    )
     return union(
         select(Initiative.name).where(Initiative.id.in_(secret_ids)),
         select(application.name).where(application.id.in_(their_applications)),
@@ -297,13 +313,13 @@ def _select_names(is_secret: ColumnElement[bool]) -> db.Statement:
 
 def list_case_names(session: Session, case_number: str | None) -> list[MarkedName]:
     """List the grant and initiative names of one case, or of all confidential cases."""
-    application, parts = models.Application, signed_applications()
+    application, signed = models.Application, select_signed_applications()
     rows = session.execute(
         select(application.name, Initiative.name.label("initiative_name"))
         .add_columns(Case.number, Case.confidentiality_provision)
         .join(Case, Case.id == application.case_id)
-        .outerjoin(parts, parts.c.application_id == application.id)
-        .outerjoin(Initiative, Initiative.id == parts.c.initiative_id)
+        .outerjoin(signed, signed.c.application_id == application.id)
+        .outerjoin(Initiative, Initiative.id == signed.c.initiative_id)
         .where(Case.number == case_number if case_number else Case.confidentiality_provision != "")
         .order_by(application.id)
     )
@@ -315,30 +331,41 @@ def list_case_names(session: Session, case_number: str | None) -> list[MarkedNam
     ]
 
 
-def access(session: Session, found: Initiative) -> InitiativeAccess:
+def load_access(session: Session, initiative: Initiative) -> InitiativeAccess:
     """Load the facts about an initiative that the access policies check."""
-    return InitiativeAccess(frozenset(one.person_id for one in owner_side(session, found)))
+    return InitiativeAccess(
+        frozenset(collaborator.person_id for collaborator in list_owner_side(session, initiative))
+    )
 
 
-def initiative_for(
-    session: Session, actor: Actor, initiative_id: int, needed: Permission
+def get_permitted_initiative(
+    session: Session, actor: Actor, initiative_id: int, permission: Permission
 ) -> Initiative:
     """Return an initiative if the actor has the permission; otherwise raise NotFound."""
-    found = initiative(session, initiative_id)
-    if not actor.may(needed, access(session, found)):
-        former = any(one.id == actor.person_id for _, one in former_owners(session, found))
-        raise NotFound(HANDED_OVER.format(name=found.name, owner=found.owner) if former else "")
-    return found
+    initiative = get_initiative(session, initiative_id)
+    if not actor.may(permission, load_access(session, initiative)):
+        is_former_owner = any(
+            person.id == actor.person_id for _, person in list_former_owners(session, initiative)
+        )
+        raise NotFound(
+            HANDED_OVER.format(name=initiative.name, owner=initiative.owner)
+            if is_former_owner
+            else ""
+        )
+    return initiative
 
 
-def owners(session: Session, found: Initiative) -> Sequence[Person]:
+def list_owner_people(session: Session, initiative: Initiative) -> Sequence[Person]:
     """List the people now on the owner's side, who get e-mail about the initiative."""
-    return [one.person for one in owner_side(session, found)]
+    return [collaborator.person for collaborator in list_owner_side(session, initiative)]
 
 
-def application_ids(found: Initiative) -> list[int]:
+def list_application_ids(initiative: Initiative) -> list[int]:
     """List the ids of the applications that fund an initiative, the original first."""
-    return [found.application_id, *(one.application_id for one in found.extensions)]
+    return [
+        initiative.application_id,
+        *(extension.application_id for extension in initiative.extensions),
+    ]
 
 
 @db.prepared
@@ -350,14 +377,16 @@ def _list_agreement_ids(initiative: Initiative) -> list[int]:
     return [initiative.agreement_id, *(row.agreement_id for row in initiative.extensions)]
 
 
-def list_signed_agreements(session: Session, found: Initiative) -> Sequence[Agreement]:
+def list_signed_agreements(session: Session, initiative: Initiative) -> Sequence[Agreement]:
     """List an initiative's signed agreements that are not superseded, in signing order."""
-    ids = _list_agreement_ids(found)
+    ids = _list_agreement_ids(initiative)
     query = _select_agreements(ids=ids)
     rows = db.memoize(
         session, f"agreements {ids}", lambda: db.execute(session, query).scalars().all()
     )
-    return agreement_domain.counting(sorted(rows, key=lambda row: ids.index(row.id)))
+    return agreement_domain.list_effective_agreements(
+        sorted(rows, key=lambda row: ids.index(row.id))
+    )
 
 
 class ReportDayRow(NamedTuple):
@@ -392,71 +421,89 @@ def list_report_days(
         return {}
     agreement_ids = [key for keys in ids.values() for key in keys]
     rows = db.fetch_rows(session, _select_agreed_reports(agreement_ids=agreement_ids))
-    agreed: dict[int, _AgreedReports] = {}
+    reports_by_agreement: dict[int, _AgreedReports] = {}
     for row in rows:
-        agreement = agreed.setdefault(row.id, _AgreedReports(row.restates, row.signed_on, []))
+        agreement = reports_by_agreement.setdefault(
+            row.id, _AgreedReports(row.restates, row.signed_on, [])
+        )
         if row.due_on:
             agreement.days.append(ReportDayRow(row.due_on, row.final))
     return {
-        initiative_id: agreement_domain.report_days(
-            [(row, row.days) for row in agreement_domain.counting([agreed[key] for key in keys])]
+        initiative_id: agreement_domain.merge_report_days(
+            [
+                (row, row.days)
+                for row in agreement_domain.list_effective_agreements(
+                    [reports_by_agreement[key] for key in keys]
+                )
+            ]
         )
         for initiative_id, keys in ids.items()
     }
 
 
-def report_days(session: Session, found: Initiative) -> list[ReportDayRow]:
-    return list_report_days(session, [found])[found.id]
+def list_initiative_report_days(session: Session, initiative: Initiative) -> list[ReportDayRow]:
+    return list_report_days(session, [initiative])[initiative.id]
 
 
-def planned_payments(session: Session, found: Initiative) -> list[PlannedPayment]:
+def list_planned_payments(session: Session, initiative: Initiative) -> list[PlannedPayment]:
     """List the planned payments by date, after all changes; the single source."""
     plan = [
         payment
-        for agreement in list_signed_agreements(session, found)
+        for agreement in list_signed_agreements(session, initiative)
         for payment in agreement_domain.cut_payments(
             (PlannedPayment(row.due_on, row.ore) for row in agreement.payments),
-            by_year(agreement.cuts_by_line),
+            sum_by_year(agreement.cuts_by_line),
         )
     ]
     return sorted(plan, key=lambda payment: payment.due_on)
 
 
-def granted_lines(session: Session, found: Initiative) -> tuple[GrantedLine, ...]:
+def list_granted_lines(session: Session, initiative: Initiative) -> tuple[GrantedLine, ...]:
     """Return the grant by cost and year after all changes; the single source.
 
     It is the budget that both parties have signed, less what revised decisions have cut; each year
     adds up to what §§ have granted.
     """
-    agreements = list_signed_agreements(session, found)
+    agreements = list_signed_agreements(session, initiative)
     cuts: Counter[Line] = Counter()
     for agreement in agreements:
         cuts.update(agreement.cuts_by_line)
-    signed = agreement_domain.granted_lines(budget_of(agreement.budget) for agreement in agreements)
-    return agreement_domain.cut_lines(signed, cuts)
+    signed_lines = agreement_domain.sum_granted_lines(
+        read_budget(agreement.budget) for agreement in agreements
+    )
+    return agreement_domain.cut_lines(signed_lines, cuts)
 
 
-def signed_moves(session: Session, found: Initiative) -> Counter[Line]:
+def sum_signed_moves(session: Session, initiative: Initiative) -> Counter[Line]:
     """Sum, by line, the office's budget moves that later agreements have absorbed.
 
     They are those from before a change was begun, and what its budget has beyond its §.
     """
     moves: Counter[Line] = Counter()
-    for one in found.extensions:
-        if change := one.application.form.change:
-            budget = budget_of(session.get_one(Agreement, one.agreement_id).budget)
+    for extension in initiative.extensions:
+        if change := extension.application.form.change:
+            budget = read_budget(session.get_one(Agreement, extension.agreement_id).budget)
             moves.update(dict(change.moved))
             moves.update(
-                {(x.text, x.year): x.ore for x in agreement_domain.granted_lines([budget])}
+                {
+                    (line.text, line.year): line.ore
+                    for line in agreement_domain.sum_granted_lines([budget])
+                }
             )
-            moves.subtract(ruling_queries.after_change(session, one.application, change).amounts)
+            moves.subtract(
+                ruling_queries.get_grant_after_change(
+                    session, extension.application, change
+                ).amounts
+            )
     return moves
 
 
-def moves_signed_until(found: Initiative) -> date:
+def get_last_signed_move_day(initiative: Initiative) -> date:
     """Return the last date whose budget moves have become part of an agreement."""
-    signed = (one.added_at for one in found.extensions if one.application.topic)
-    return max(map(clock.local_date, signed), default=date.min)
+    signed_times = (
+        extension.added_at for extension in initiative.extensions if extension.application.topic
+    )
+    return max(map(clock.local_date, signed_times), default=date.min)
 
 
 @dataclass(frozen=True, slots=True)
@@ -469,26 +516,31 @@ class GrantRow:
     ends_on: date | None
 
 
-def grants(session: Session, found: Initiative) -> list[GrantRow]:
+def list_grants(session: Session, initiative: Initiative) -> list[GrantRow]:
     """Return each grant with its agreement, the first one first."""
     agreements = {
-        one.id: one
-        for one in session.scalars(
+        agreement.id: agreement
+        for agreement in session.scalars(
             select(Agreement)
-            .where(Agreement.application_id.in_(application_ids(found)))
+            .where(Agreement.application_id.in_(list_application_ids(initiative)))
             .options(selectinload(Agreement.reports), joinedload(Agreement.signed_file))
         )
     }
-    first = found.application
+    original = initiative.application
     return [
-        GrantRow(first, agreements[found.agreement_id], first.granted_ore or 0, first.ends_on),
+        GrantRow(
+            original,
+            agreements[initiative.agreement_id],
+            original.granted_ore or 0,
+            original.ends_on,
+        ),
         *(
             GrantRow(
-                one.application,
-                agreements[one.agreement_id],
-                one.application.granted_ore or 0,
-                one.ends_on,
+                extension.application,
+                agreements[extension.agreement_id],
+                extension.application.granted_ore or 0,
+                extension.ends_on,
             )
-            for one in found.extensions
+            for extension in initiative.extensions
         ),
     ]

@@ -16,16 +16,16 @@ from app.association.register.services import decisions_published, map_decision_
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.queries import in_force
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain import applicants_word
+from app.funding.applications.domain import get_applicant_status_label
 from app.funding.initiatives import domain, forms, queries, services
 from app.funding.initiatives.domain import InitiativeEvent, InitiativePanel, InitiativeState
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import (
-    list_totals_granted,
+    map_granted_totals,
     read_grants,
     read_initiative,
-    total_granted,
+    sum_granted,
 )
 from app.funding.reports.routes import panels as report_panels
 from app.funding.rulings.queries import open_data as open_data_queries
@@ -62,19 +62,21 @@ _PAGE_SIZE = 50
 def index() -> ViewResponse:
     """List what the association finances; those on an owner's side see their own."""
     actor = require_actor()
-    everything = any(holds(actor, None) for holds in (is_office, is_board, is_auditor))
-    found = queries.initiatives(db.session(), actor, everything=everything)
-    running = [initiative for initiative in found if initiative.state is not InitiativeState.ENDED]
-    page_count = max(1, math.ceil(len(found) / _PAGE_SIZE))
+    everything = any(predicate(actor, None) for predicate in (is_office, is_board, is_auditor))
+    initiatives = queries.list_initiatives(db.session(), actor, everything=everything)
+    running = [
+        initiative for initiative in initiatives if initiative.state is not InitiativeState.ENDED
+    ]
+    page_count = max(1, math.ceil(len(initiatives) / _PAGE_SIZE))
     page = min(max(1, request.args.get("sida", 1, type=int)), page_count)
-    shown = found[(page - 1) * _PAGE_SIZE : page * _PAGE_SIZE]
-    granted = list_totals_granted(db.session(), [*shown, *running])
+    page_initiatives = initiatives[(page - 1) * _PAGE_SIZE : page * _PAGE_SIZE]
+    granted = map_granted_totals(db.session(), [*page_initiatives, *running])
     return render_template(
         "funding/initiatives/index.html",
-        initiatives=shown,
+        initiatives=page_initiatives,
         page=page,
         page_count=page_count,
-        word=_word,
+        word=_get_status_label,
         marks=STATE_MARKS,
         granted=granted,
         total=sum(granted.get(initiative.id, 0) for initiative in running),
@@ -86,47 +88,56 @@ def index() -> ViewResponse:
 def initiative(initiative_id: int) -> ViewResponse:
     """Show one initiative: who, when, goals, money, agreements, reports, extensions."""
     session = db.session()
-    found = queries.initiative_for(session, require_actor(), initiative_id, domain.READ_INITIATIVE)
-    actor, access = require_actor(), queries.access(session, found)
-    grants = queries.grants(session, found)
-    places = map_decision_urls(session, actor, {one.application.decision_cited for one in grants})
-    ids = queries.application_ids(found)
+    shown_initiative = queries.get_permitted_initiative(
+        session, require_actor(), initiative_id, domain.READ_INITIATIVE
+    )
+    actor, access = require_actor(), queries.load_access(session, shown_initiative)
+    grants = queries.list_grants(session, shown_initiative)
+    decision_urls = map_decision_urls(
+        session, actor, {grant.application.decision_cited for grant in grants}
+    )
+    ids = queries.list_application_ids(shown_initiative)
     changes = [
         *agreement_queries.list_changes_under_way(session, ids),
         *agreement_queries.list_draft_changes(session, ids),
     ]
-    opens = application_queries.readable(session, actor, [*ids, *(one.id for one in changes)])
+    readable_ids = application_queries.filter_readable_ids(
+        session, actor, [*ids, *(change.id for change in changes)]
+    )
     builders = filter_shown(services.initiative_panels, get_hidden_features(session))
     panels = [
         InitiativePanel(40, "funding/initiatives/_goals.html"),
         InitiativePanel(
             80,
             "funding/initiatives/_grants.html",
-            {"grants": grants, "places": places, "opens": opens},
+            {"grants": grants, "places": decision_urls, "opens": readable_ids},
         ),
-        *filter(None, (build_panel(session, found, actor) for build_panel in builders)),
+        *filter(None, (build_panel(session, shown_initiative, actor) for build_panel in builders)),
     ]
     return render_template(
         "funding/initiatives/initiative.html",
-        initiative=found,
-        word=_word(found),
-        mark=STATE_MARKS[found.state],
-        steps=_steps(found),
+        initiative=shown_initiative,
+        word=_get_status_label(shown_initiative),
+        mark=STATE_MARKS[shown_initiative.state],
+        steps=_build_step_rows(shown_initiative),
         grants=grants,
-        panels=_rendered(found, panels),
+        panels=_render_panels(shown_initiative, panels),
         tasks=sort_tasks([task for panel in panels for task in panel.tasks]),
         today=clock.today(),
         handles=actor.may(domain.HANDLE_INITIATIVE, access),
         extends=actor.may(domain.EXTEND_INITIATIVE, access)
-        and _can_be_changed(session, found, actor),
-        changes=[_change_link(one) for one in changes if one.id in opens],
-        describes=services.can_be_described(session, found),
-        owners=queries.owners(session, found),
-        home=queries.owners_application(found),
-        opens=opens,
-        reasons=_reasons(found),
+        and _can_be_changed(session, shown_initiative, actor),
+        changes=[_build_change_link(change) for change in changes if change.id in readable_ids],
+        describes=services.can_be_described(session, shown_initiative),
+        owners=queries.list_owner_people(session, shown_initiative),
+        home=queries.get_current_owner_application(shown_initiative),
+        opens=readable_ids,
+        reasons=_list_start_blockers(shown_initiative),
         states=InitiativeState,
-        events=[*queries.list_events(session, require_actor(), found), *_moving_in(session, found)],
+        events=[
+            *queries.list_events(session, require_actor(), shown_initiative),
+            *_list_import_entries(session, shown_initiative),
+        ],
     )
 
 
@@ -135,162 +146,197 @@ def initiative(initiative_id: int) -> ViewResponse:
 def public_initiative(initiative_id: int) -> ViewResponse:
     """Show an initiative's public page; a confidential one has none."""
     session = db.session()
-    found = queries.initiative(session, initiative_id)
-    ids = queries.application_ids(found)
+    shown_initiative = queries.get_initiative(session, initiative_id)
+    ids = queries.list_application_ids(shown_initiative)
     changes = agreement_queries.list_changes_under_way(session, ids)
     unsigned = [change.id for change in changes if change.awaits_agreement]
-    grants = open_data_queries.granted(session, among=[*ids, *unsigned])
+    grants = open_data_queries.list_public_grants(session, among=[*ids, *unsigned])
     # Imported grants are not published.
-    if not grants or not all(one.open for one in grants):
+    if not grants or not all(grant.open for grant in grants):
         raise NotFound
-    cited = {DecisionCited(one.record_id, one.paragraph_label) for one in grants}
-    results = report_panels.public_panel(session, found)
+    cited = {DecisionCited(grant.record_id, grant.paragraph_label) for grant in grants}
+    results = report_panels.build_public_panel(session, shown_initiative)
     panels = [results] if results else []
-    if open_data_queries.masked(session).isdisjoint(one.application_id for one in grants):
-        money = {"ledger": read_initiative(session, found), "measures": Measure}
+    if open_data_queries.get_masked_application_ids(session).isdisjoint(
+        grant.application_id for grant in grants
+    ):
+        money = {"ledger": read_initiative(session, shown_initiative), "measures": Measure}
         panels.insert(0, InitiativePanel(20, "funding/initiatives/_money.html", money))
     return render_template(
         "funding/initiatives/public.html",
-        initiative=found,
-        owner=mask_personal_numbers(found.owner),
-        word=_word(found),
+        initiative=shown_initiative,
+        owner=mask_personal_numbers(shown_initiative.owner),
+        word=_get_status_label(shown_initiative),
         grants=grants[::-1],
         unsigned=[grant for grant in grants if grant.application_id in unsigned],
         pages={
-            key: page for one in decisions_published(session, cited) for key, page in one.items()
+            key: page
+            for url_by_decision in decisions_published(session, cited)
+            for key, page in url_by_decision.items()
         },
-        panels=_rendered(found, panels),
+        panels=_render_panels(shown_initiative, panels),
     )
 
 
-def public_addresses(session: Session, application_ids: Collection[int]) -> dict[int, PanelLink]:
+def map_public_links(session: Session, application_ids: Collection[int]) -> dict[int, PanelLink]:
     """Map application ids to links to their initiatives' public pages, where they exist."""
-    every, masked = queries.open_initiatives(session), open_data_queries.masked(session)
-    listed = {key: every[key] for key in application_ids if key in every}
+    public_initiatives, masked = (
+        queries.map_public_initiatives(session),
+        open_data_queries.get_masked_application_ids(session),
+    )
+    listed = {key: public_initiatives[key] for key in application_ids if key in public_initiatives}
     granted = read_grants(session).by_initiative(Measure.GRANTED) if listed else {}
-    no_sum = {one.id for application_id, one in every.items() if application_id in masked}
+    ids_without_amount = {
+        public_initiative.id
+        for application_id, public_initiative in public_initiatives.items()
+        if application_id in masked
+    }
     return {
         application_id: PanelLink(
-            one.name,
-            url_for("initiatives.show", initiative_id=one.id),
-            note=domain.STATE_WORDS[one.state]
-            if one.state is InitiativeState.CANCELLED
-            else f"{'Medel' if one.id in no_sum else format_kronor(granted.get(one.id, 0))} "
-            f"till och med {one.ends_on}, med {mask_personal_numbers(one.owner)} som insatsägare",
+            public_initiative.name,
+            url_for("initiatives.show", initiative_id=public_initiative.id),
+            note=domain.STATE_WORDS[public_initiative.state]
+            if public_initiative.state is InitiativeState.CANCELLED
+            else f"{'Medel' if public_initiative.id in ids_without_amount else format_kronor(granted.get(public_initiative.id, 0))} "
+            f"till och med {public_initiative.ends_on}, med "
+            f"{mask_personal_numbers(public_initiative.owner)} som insatsägare",
         )
-        for application_id, one in listed.items()
+        for application_id, public_initiative in listed.items()
     }
 
 
-def _word(found: Initiative) -> str:
-    return domain.status_word(found.state, found.ends_on, clock.today())
+def _get_status_label(shown_initiative: Initiative) -> str:
+    return domain.get_status_label(shown_initiative.state, shown_initiative.ends_on, clock.today())
 
 
-def _can_be_changed(session: Session, found: Initiative, actor: Actor) -> bool:
-    now = in_force.find_in_force(session, found.application_id)
-    writes = is_office(actor, None) or (now is not None and now.is_written_by(actor))
-    return writes and in_force.obstacle(session, found.application, now) is None
+def _can_be_changed(session: Session, shown_initiative: Initiative, actor: Actor) -> bool:
+    current = in_force.find_in_force(session, shown_initiative.application_id)
+    can_write = is_office(actor, None) or (current is not None and current.is_written_by(actor))
+    return (
+        can_write
+        and in_force.check_change_allowed(session, shown_initiative.application, current) is None
+    )
 
 
-def _change_link(application: Application) -> PanelLink:
-    waits = application.awaits_agreement
+def _build_change_link(application: Application) -> PanelLink:
+    awaits_agreement = application.awaits_agreement
     return PanelLink(
         application.kind_words,
         url_for("applications.workspace", application_id=application.id),
         note="Gäller när den nya överenskommelsen är undertecknad",
-        state="Beviljad" if waits else applicants_word(application.state),
+        state="Beviljad" if awaits_agreement else get_applicant_status_label(application.state),
         kind="current",
     )
 
 
-def _rendered(found: Initiative, panels: Iterable[InitiativePanel]) -> list[Markup]:
+def _render_panels(shown_initiative: Initiative, panels: Iterable[InitiativePanel]) -> list[Markup]:
     """Render the panels in order; of two with the same order, the later one wins."""
-    placed = {panel.order: panel for panel in panels}
+    panel_by_order = {panel.order: panel for panel in panels}
     return [
-        Markup(render_template(panel.template, **{"initiative": found, **panel.values}))  # noqa: S704 -- a template's own output
-        for _, panel in sorted(placed.items())
+        Markup(render_template(panel.template, **{"initiative": shown_initiative, **panel.values}))  # noqa: S704 -- a template's own output
+        for _, panel in sorted(panel_by_order.items())
     ]
 
 
-def _moving_in(session: Session, found: Initiative) -> list[audit_log.AuditEntry]:
+def _list_import_entries(
+    session: Session, shown_initiative: Initiative
+) -> list[audit_log.AuditEntry]:
     """Return the audit entry about the initiative's import, from its case's log."""
-    logged = audit_log.list_entries(session, found.case) if found.moved_in else ()
-    return [one for one in logged if one.action == "initiative.moved_in"][:1]
+    entries = (
+        audit_log.list_entries(session, shown_initiative.case) if shown_initiative.moved_in else ()
+    )
+    return [entry for entry in entries if entry.action == "initiative.moved_in"][:1]
 
 
-def initiative_link(session: Session, application_id: int, actor: Actor) -> PanelLink | None:
+def build_initiative_link(session: Session, application_id: int, actor: Actor) -> PanelLink | None:
     """Link to the initiative that an application's money goes to, if the actor may read it."""
-    found = queries.initiative_of(session, application_id)
-    if found is None or not actor.may(domain.READ_INITIATIVE, queries.access(session, found)):
+    linked_initiative = queries.find_initiative_for_application(session, application_id)
+    if linked_initiative is None or not actor.may(
+        domain.READ_INITIATIVE, queries.load_access(session, linked_initiative)
+    ):
         return None
     return PanelLink(
-        found.name,
-        url_for("followup.initiative", initiative_id=found.id),
-        note=f"{found.owner}, {format_kronor(total_granted(session, found))}",
-        state=_word(found),
-        kind=STATE_MARKS[found.state],
+        linked_initiative.name,
+        url_for("followup.initiative", initiative_id=linked_initiative.id),
+        note=f"{linked_initiative.owner}, {format_kronor(sum_granted(session, linked_initiative))}",
+        state=_get_status_label(linked_initiative),
+        kind=STATE_MARKS[linked_initiative.state],
     )
 
 
-def initiative_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+def build_initiative_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Build the case page's panel that links to the case's initiative."""
-    carried = queries.granted_in(session, case.id)
-    link = initiative_link(session, carried, actor) if carried else None
+    application_id = queries.find_application_id_for_case(session, case.id)
+    link = build_initiative_link(session, application_id, actor) if application_id else None
     return CasePanel("Insats", (link,)) if link else CasePanel()
 
 
-def _steps(found: Initiative) -> list[dict[str, str]]:
-    order = [one for one in InitiativeState if one is not InitiativeState.CANCELLED]
-    if found.state is InitiativeState.CANCELLED:
-        first, *rest = ({"label": domain.STATE_WORDS[one], "date": ""} for one in order)
-        return [first | {"state": "done"}, *(one | {"state": "skipped"} for one in rest)]
-    words = domain.STATE_WORDS | ({InitiativeState.AGREED: "Beviljad"} if found.moved_in else {})
-    agreed_on = found.application.decided_on if found.moved_in else found.agreement_signed_on
-    days = (agreed_on, found.starts_on, found.ends_on)
-    dates = {words[one]: str(day or "") for one, day in zip(order, days, strict=True)}
-    return ui.stepper(dates, order.index(found.state))
+def _build_step_rows(shown_initiative: Initiative) -> list[dict[str, str]]:
+    order = [state for state in InitiativeState if state is not InitiativeState.CANCELLED]
+    if shown_initiative.state is InitiativeState.CANCELLED:
+        first, *rest = ({"label": domain.STATE_WORDS[state], "date": ""} for state in order)
+        return [first | {"state": "done"}, *(step_row | {"state": "skipped"} for step_row in rest)]
+    labels = domain.STATE_WORDS | (
+        {InitiativeState.AGREED: "Beviljad"} if shown_initiative.moved_in else {}
+    )
+    agreed_on = (
+        shown_initiative.application.decided_on
+        if shown_initiative.moved_in
+        else shown_initiative.agreement_signed_on
+    )
+    days = (agreed_on, shown_initiative.starts_on, shown_initiative.ends_on)
+    dates = {labels[state]: str(day or "") for state, day in zip(order, days, strict=True)}
+    return ui.stepper(dates, order.index(shown_initiative.state))
 
 
-def _reasons(found: Initiative) -> list[str]:
+def _list_start_blockers(shown_initiative: Initiative) -> list[str]:
     """List the error codes that block starting; empty if none do or it has started."""
-    if found.state is not InitiativeState.AGREED:
+    if shown_initiative.state is not InitiativeState.AGREED:
         return []
-    facts = services.facts(db.session(), found)
-    return domain.INITIATIVE_MACHINE.blocking_reasons(found.state, InitiativeEvent.START, facts)
+    facts = services.load_initiative_facts(db.session(), shown_initiative)
+    return domain.INITIATIVE_MACHINE.blocking_reasons(
+        shown_initiative.state, InitiativeEvent.START, facts
+    )
 
 
 @pages.route("/<int:initiative_id>/mal", methods=GET_POST)
 @requires(domain.HANDLE_INITIATIVE)
 def describe(initiative_id: int) -> ViewResponse:
     """Edit an imported initiative's direction and goals, which lists seldom include."""
-    found = queries.initiative_for(
+    imported_initiative = queries.get_permitted_initiative(
         db.session(), require_actor(), initiative_id, domain.HANDLE_INITIATIVE
     )
-    form = forms.DescriptionForm(data={"direction": found.direction, "goals": found.goals})
-    if form.run_on_submit(services.describe, initiative_id=found.id):
+    form = forms.DescriptionForm(
+        data={"direction": imported_initiative.direction, "goals": imported_initiative.goals}
+    )
+    if form.run_on_submit(
+        services.describe_imported_initiative, initiative_id=imported_initiative.id
+    ):
         return flash_and_redirect(
-            "Uppgifterna är sparade.", "followup.initiative", initiative_id=found.id
+            "Uppgifterna är sparade.", "followup.initiative", initiative_id=imported_initiative.id
         )
-    still = services.can_be_described(db.session(), found)
-    return form.render("funding/initiatives/describe.html", initiative=found, still=still)
+    is_editable = services.can_be_described(db.session(), imported_initiative)
+    return form.render(
+        "funding/initiatives/describe.html", initiative=imported_initiative, still=is_editable
+    )
 
 
 @pages.post("/<int:initiative_id>")
 @requires(domain.HANDLE_INITIATIVE)
 def step(initiative_id: int) -> ViewResponse:
     """Start or end the initiative."""
-    found = queries.initiative_for(
+    target_initiative = queries.get_permitted_initiative(
         db.session(), require_actor(), initiative_id, domain.HANDLE_INITIATIVE
     )
     steps = {
-        "start": (services.start, "Insatsen har börjat."),
-        "end": (services.end, "Insatsen är avslutad."),
+        "start": (services.start_initiative, "Insatsen har börjat."),
+        "end": (services.end_initiative, "Insatsen är avslutad."),
     }
-    act, told = db.or_404(steps.get(request.form.get("do", "")))
-    if act is services.end and "fragat" not in request.form:
+    service, message = db.or_404(steps.get(request.form.get("do", "")))
+    if service is services.end_initiative and "fragat" not in request.form:
         return render_template(
-            "funding/initiatives/end.html", initiative=found, today=clock.today()
+            "funding/initiatives/end.html", initiative=target_initiative, today=clock.today()
         )
     with db.transaction() as session:
-        act(session, actor=require_actor(), initiative_id=found.id)
-    return flash_and_redirect(told, "followup.initiative", initiative_id=found.id)
+        service(session, actor=require_actor(), initiative_id=target_initiative.id)
+    return flash_and_redirect(message, "followup.initiative", initiative_id=target_initiative.id)

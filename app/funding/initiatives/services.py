@@ -22,7 +22,7 @@ from app.funding.initiatives.domain import (
     InitiativeState,
 )
 from app.funding.initiatives.models import Initiative, InitiativeExtension
-from app.funding.ledger.queries import total_granted
+from app.funding.ledger.queries import sum_granted
 from app.funding.reports import queries as report_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -38,11 +38,11 @@ initiative_panels: Hook[[Session, Initiative, Actor], InitiativePanel | None] = 
 """Answers with a part of an initiative's page, which its owner reads too, for this reader."""
 
 
-_note = audit_log.Recorder("initiative")
-_advance = audit_log.Transitioner(domain.INITIATIVE_MACHINE)
+_record_audit = audit_log.Recorder("initiative")
+_transition = audit_log.Transitioner(domain.INITIATIVE_MACHINE)
 
 
-def begin_or_extend(session: Session, actor: Actor, signed: SignedAgreement) -> None:
+def on_agreement_signed(session: Session, actor: Actor, signed: SignedAgreement) -> None:
     """Create an initiative from a signed agreement, or extend the earlier one (rule AGR).
 
     Idempotent: an application that already has its initiative changes nothing.
@@ -52,16 +52,16 @@ def begin_or_extend(session: Session, actor: Actor, signed: SignedAgreement) -> 
             ``initiative.other_direction`` when it would change the direction (rule TYPE);
             ``change.paid`` (rule CHANGE).
     """
-    application = applications.application(session, signed.application_id)
-    if queries.initiative_of(session, application.id) is not None:
+    application = applications.get_application(session, signed.application_id)
+    if queries.find_initiative_for_application(session, application.id) is not None:
         return
     if application.kind in INHERITING and application.extends_id is not None:
-        _extend(session, actor, application, signed)
+        _extend_initiative(session, actor, application, signed)
     else:
-        _begin(session, actor, application, signed)
+        _create_initiative(session, actor, application, signed)
 
 
-def _begin(
+def _create_initiative(
     session: Session, actor: Actor, application: Application, signed: SignedAgreement
 ) -> None:
     if (
@@ -71,7 +71,7 @@ def _begin(
         or application.ends_on is None
     ):
         raise DomainError("initiative.incomplete")
-    made = Initiative(
+    initiative = Initiative(
         application_id=application.id,
         case_id=application.case_id,
         agreement_id=signed.agreement_id,
@@ -81,37 +81,39 @@ def _begin(
         direction=application.direction,
         starts_on=application.starts_on,
         ends_on=application.ends_on,
-        goals=_goals(session, application),
+        goals=_get_goals(session, application),
         state=InitiativeState.AGREED,
     )
-    session.add(made)
-    did = f"skapade insatsen: överenskommelsen undertecknades {signed.signed_on}"
-    _note(session, actor, made, "begun", did)
+    session.add(initiative)
+    log_text = f"skapade insatsen: överenskommelsen undertecknades {signed.signed_on}"
+    _record_audit(session, actor, initiative, "begun", log_text)
 
 
-def _goals(session: Session, application: Application) -> list[Any]:
-    return list(applications.answers(session, application.id).get("goals", {}).get("goals") or ())
+def _get_goals(session: Session, application: Application) -> list[Any]:
+    return list(
+        applications.get_answers(session, application.id).get("goals", {}).get("goals") or ()
+    )
 
 
-def _extend(
+def _extend_initiative(
     session: Session, actor: Actor, application: Application, signed: SignedAgreement
 ) -> None:
-    found = _extended(session, application)
-    if application.direction is not found.direction:
+    initiative = _get_extended_initiative(session, application)
+    if application.direction is not initiative.direction:
         raise DomainError("initiative.other_direction")
-    session.refresh(found, with_for_update=True)  # no payment is approved meanwhile
-    agreement = agreement_queries.agreement(session, application.id)
-    for fault in agreement_services.overdrawn(session, agreement) if agreement else ():
-        raise fault
-    ends_on = max(filter(None, (found.ends_on, application.ends_on)))
+    session.refresh(initiative, with_for_update=True)  # no payment is approved meanwhile
+    agreement = agreement_queries.find_agreement(session, application.id)
+    for error in agreement_services.check_not_below_paid(session, agreement) if agreement else ():
+        raise error
+    ends_on = max(filter(None, (initiative.ends_on, application.ends_on)))
     if application.topic:  # A short change restates everything; the full form only adds.
-        found.owner = application.organisation
-        found.starts_on = application.starts_on or found.starts_on
+        initiative.owner = application.organisation
+        initiative.starts_on = application.starts_on or initiative.starts_on
         ends_on = application.ends_on or ends_on
     granted = application.granted_ore or 0
     session.add(
         InitiativeExtension(
-            initiative_id=found.id,
+            initiative_id=initiative.id,
             application_id=application.id,
             agreement_id=signed.agreement_id,
             agreement_signed_on=signed.signed_on,
@@ -120,48 +122,50 @@ def _extend(
             added_at=clock.now(),
         )
     )
-    found.ends_on, found.goals = ends_on, _goals(session, application)
-    did = (
+    initiative.ends_on, initiative.goals = ends_on, _get_goals(session, application)
+    action_text = (
         f"registrerade beslutet i {application.paragraph_label} om {application.kind_words.lower()}"
     )
-    now = f"{format_kronor(total_granted(session, found))} till och med {ends_on}"
-    _note(session, actor, found, "extended", f"{did}: {now}")
+    totals_text = f"{format_kronor(sum_granted(session, initiative))} till och med {ends_on}"
+    _record_audit(session, actor, initiative, "extended", f"{action_text}: {totals_text}")
     if application.topic is Topic.CANCEL:
-        _step(session, actor, found.id, InitiativeEvent.CANCEL, "ställde in insatsen")
+        _apply_event(session, actor, initiative.id, InitiativeEvent.CANCEL, "ställde in insatsen")
     session.flush()
-    session.expire(found, ["extensions"])
+    session.expire(initiative, ["extensions"])
 
 
-def _extended(session: Session, application: Application) -> Initiative:
-    for one in applications.chain(session, application)[1:]:
-        found = queries.initiative_of(session, one.id)
-        if found is not None:
-            return found
+def _get_extended_initiative(session: Session, application: Application) -> Initiative:
+    for earlier in applications.list_application_chain(session, application)[1:]:
+        initiative = queries.find_initiative_for_application(session, earlier.id)
+        if initiative is not None:
+            return initiative
     raise DomainError("agreement.no_initiative")
 
 
-def follow_revision(
+def apply_revised_decision(
     session: Session, actor: Actor | None, initiative: Initiative, cause: str
 ) -> None:
     """Log the grant after a revision; revoking the first one ends the initiative."""
-    granted_ore = total_granted(session, initiative)
-    sentence = f"registrerade ett ändrat beslut ({cause}): {format_kronor(granted_ore)} är beviljat"
-    _note(session, actor, initiative, "revised", sentence)
-    if initiative.application.outcome in GRANTED or initiative.state in domain.OVER:
+    granted_ore = sum_granted(session, initiative)
+    log_text = f"registrerade ett ändrat beslut ({cause}): {format_kronor(granted_ore)} är beviljat"
+    _record_audit(session, actor, initiative, "revised", log_text)
+    if initiative.application.outcome in GRANTED or initiative.state in domain.FINISHED_STATES:
         return
     is_running = initiative.state is InitiativeState.RUNNING
     event = InitiativeEvent.END if is_running else InitiativeEvent.CANCEL
-    _step(session, actor, initiative.id, event, "avslutade insatsen: medlen är återkallade")
+    _apply_event(session, actor, initiative.id, event, "avslutade insatsen: medlen är återkallade")
 
 
-def move_in(
+def import_initiative(
     session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id: int
 ) -> Initiative:
     """Create an initiative for an imported grant; ended if its final report was due."""
-    agreement = agreement_exchange.carry(session, actor=actor, grant=grant, case_id=case_id)
+    agreement = agreement_exchange.create_imported_grant(
+        session, actor=actor, grant=grant, case_id=case_id
+    )
     today = clock.today()
     state = InitiativeState.AGREED if today < grant.starts_on else InitiativeState.RUNNING
-    made = Initiative(
+    initiative = Initiative(
         moved_in=True,
         application_id=agreement.application_id,
         case_id=case_id,
@@ -176,38 +180,49 @@ def move_in(
         payments_missing=True if grant.starts_on <= today else None,
         state=InitiativeState.ENDED if grant.terms.reports[-1].due_on < today else state,
     )
-    session.add(made)
+    session.add(initiative)
     session.flush()
     # Logged on the case: if the import is undone, the initiative's id may be reused.
-    sentence = f"importerade insatsen {grant.name}, {format_kronor(total_granted(session, made))}"
-    _note(session, actor, made.case, "moved_in", sentence)
-    return made
+    log_text = (
+        f"importerade insatsen {grant.name}, {format_kronor(sum_granted(session, initiative))}"
+    )
+    _record_audit(session, actor, initiative.case, "moved_in", log_text)
+    return initiative
 
 
-def move_out(session: Session, *, actor: Actor | None, found: Initiative) -> None:
+def delete_imported_initiative(
+    session: Session, *, actor: Actor | None, initiative: Initiative
+) -> None:
     """Undo an initiative's import; the database refuses if anything references it."""
-    carrier, sentence = found.application, f"ångrade importen av insatsen {found.name}"
-    _note(session, actor, found.case, "moved_out", sentence)
-    session.delete(found)
+    application, log_text = (
+        initiative.application,
+        f"ångrade importen av insatsen {initiative.name}",
+    )
+    _record_audit(session, actor, initiative.case, "moved_out", log_text)
+    session.delete(initiative)
     session.flush()
-    agreement_exchange.drop(session, carrier)
+    agreement_exchange.delete_imported_grant(session, application)
 
 
-def can_be_described(session: Session, found: Initiative) -> bool:
+def can_be_described(session: Session, initiative: Initiative) -> bool:
     """Return whether an imported initiative's direction and goals may change (rule TYPE).
 
     They may until a report, an extension or a change depends on them.
     """
-    if not found.moved_in or found.extensions or report_queries.has_begun_reporting(session, found):
+    if (
+        not initiative.moved_in
+        or initiative.extensions
+        or report_queries.has_begun_reporting(session, initiative)
+    ):
         return False
-    own = [found.application_id]
+    application_ids = [initiative.application_id]
     return not (
-        agreement_queries.list_changes_under_way(session, own)
-        or agreement_queries.list_draft_changes(session, own)
+        agreement_queries.list_changes_under_way(session, application_ids)
+        or agreement_queries.list_draft_changes(session, application_ids)
     )
 
 
-def describe(
+def describe_imported_initiative(
     session: Session,
     *,
     actor: Actor,
@@ -220,50 +235,54 @@ def describe(
     Raises:
         DomainError: ``initiative.described``.
     """
-    found = queries.initiative(session, initiative_id)
-    if not can_be_described(session, found):
+    initiative = queries.get_initiative(session, initiative_id)
+    if not can_be_described(session, initiative):
         raise DomainError("initiative.described")
-    found.direction, found.goals = direction, goals
-    agreement_exchange.describe(
-        session, actor=actor, carrier=found.application, direction=direction, goals=goals
+    initiative.direction, initiative.goals = direction, goals
+    agreement_exchange.set_direction_and_goals(
+        session, actor=actor, application=initiative.application, direction=direction, goals=goals
     )
-    sentence = "angav insatsens inriktning och mål"
-    _note(session, actor, found, "described", sentence)
+    log_text = "angav insatsens inriktning och mål"
+    _record_audit(session, actor, initiative, "described", log_text)
 
 
-def start(session: Session, *, actor: Actor, initiative_id: int) -> Initiative:
+def start_initiative(session: Session, *, actor: Actor, initiative_id: int) -> Initiative:
     """Start an initiative on its first day or later (rule AGR).
 
     Raises:
         DomainError: what the machine says no to.
     """
-    return _step(session, actor, initiative_id, InitiativeEvent.START, "startade insatsen")
+    return _apply_event(session, actor, initiative_id, InitiativeEvent.START, "startade insatsen")
 
 
-def end(session: Session, *, actor: Actor, initiative_id: int) -> Initiative:
+def end_initiative(session: Session, *, actor: Actor, initiative_id: int) -> Initiative:
     """End a running initiative.
 
     Raises:
         DomainError: when it is not running.
     """
-    return _step(session, actor, initiative_id, InitiativeEvent.END, "avslutade insatsen")
+    return _apply_event(session, actor, initiative_id, InitiativeEvent.END, "avslutade insatsen")
 
 
-def _step(
-    session: Session, actor: Actor | None, initiative_id: int, event: InitiativeEvent, sentence: str
+def _apply_event(
+    session: Session, actor: Actor | None, initiative_id: int, event: InitiativeEvent, log_text: str
 ) -> Initiative:
-    found = queries.initiative(session, initiative_id)
-    _advance(session, actor, found, event, sentence, facts(session, found))
-    return found
+    initiative = queries.get_initiative(session, initiative_id)
+    _transition(
+        session, actor, initiative, event, log_text, load_initiative_facts(session, initiative)
+    )
+    return initiative
 
 
-def facts(session: Session, found: Initiative) -> InitiativeFacts:
+def load_initiative_facts(session: Session, initiative: Initiative) -> InitiativeFacts:
     """Load the facts that the initiative's state machine guards check (rule AGR)."""
-    changes = agreement_queries.list_changes_under_way(session, queries.application_ids(found))
+    changes = agreement_queries.list_changes_under_way(
+        session, queries.list_application_ids(initiative)
+    )
     return InitiativeFacts(
-        agreement_signed=found.agreement_signed_on <= clock.today(),
-        starts_on=found.starts_on,
+        agreement_signed=initiative.agreement_signed_on <= clock.today(),
+        starts_on=initiative.starts_on,
         today=clock.today(),
         being_changed=bool(changes),
-        being_cancelled=any(one.topic is Topic.CANCEL for one in changes),
+        being_cancelled=any(change.topic is Topic.CANCEL for change in changes),
     )

@@ -14,8 +14,8 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.register_blueprint(routes.public)
-    agreement_signed.subscribe(services.begin_or_extend)
-    case_panels.subscribe(routes.initiative_panel)
+    agreement_signed.subscribe(services.on_agreement_signed)
+    case_panels.subscribe(routes.build_initiative_panel)
     case_names.subscribe(queries.list_case_names)
     menu.add_item(
         app,

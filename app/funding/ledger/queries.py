@@ -31,7 +31,7 @@ from app.funding.figures.domain import Measure as ReportedMeasure
 from app.funding.figures.models import Figure, FigureBatch
 from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
-from app.funding.ledger.domain.activities import Activity, funded
+from app.funding.ledger.domain.activities import Activity, build_funded_activity
 from app.funding.payments.domain import KIND_WORDS, PaymentKind
 from app.funding.payments.models import LineChange, Payment, PaymentPart, PaymentRequest
 from app.funding.reports.models import ProgressReport, ReportVersion
@@ -52,16 +52,16 @@ class _Scope(Enum):
     APPLICATIONS = auto()
 
 
-def with_activity(statement: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
+def add_activity_columns(statement: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
     """Add the columns that :func:`to_activity` reads to a statement that joins Application.
 
     A change belongs to the initiative that it continues, even before its agreement is signed.
     """
     own_and_earlier = [Application.id, Application.extends_id]
-    begun = aliased(Initiative)
+    original = aliased(Initiative)
     initiative_id = func.coalesce(
-        select(func.min(begun.id))
-        .where(begun.application_id.in_(own_and_earlier))
+        select(func.min(original.id))
+        .where(original.application_id.in_(own_and_earlier))
         .scalar_subquery(),
         select(func.min(InitiativeExtension.initiative_id))
         .where(InitiativeExtension.application_id.in_(own_and_earlier))
@@ -83,7 +83,7 @@ def _select_case_number(case_id: Any) -> Label[str]:
 
 
 def to_activity(row: Any) -> Activity:
-    return funded(
+    return build_funded_activity(
         row.activity_name,
         initiative_id=row.initiative_id,
         application_id=row.first_application_id,
@@ -93,8 +93,8 @@ def to_activity(row: Any) -> Activity:
     )
 
 
-def activity_of(initiative: Initiative) -> Activity:
-    return funded(
+def build_initiative_activity(initiative: Initiative) -> Activity:
+    return build_funded_activity(
         initiative.name,
         initiative_id=initiative.id,
         application_id=initiative.application_id,
@@ -103,13 +103,17 @@ def activity_of(initiative: Initiative) -> Activity:
     )
 
 
-def _within(scope: _Scope, keys: Any, year: Any, *application_ids: Any) -> ColumnElement[bool]:
+def _build_scope_filter(
+    scope: _Scope, keys: Any, year: Any, *application_ids: Any
+) -> ColumnElement[bool]:
     if scope is _Scope.APPLICATIONS:
         return or_(*(column.in_(keys) for column in application_ids))
     return year.in_(keys) if scope is _Scope.YEARS else true()
 
 
-def _columns(stage: Stage, application_id: Any, year: Any, ore: Any, day: Any) -> list[Any]:
+def _build_entry_columns(
+    stage: Stage, application_id: Any, year: Any, ore: Any, day: Any
+) -> list[Any]:
     return [
         literal(stage.value, Text).label("stage"),
         application_id.label("application_id"),
@@ -131,7 +135,9 @@ def _select_grants(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
     decided_on = func.coalesce(decision.meeting_on, Application.decided_on)
     return (
         select(
-            *_columns(Stage.GRANTED, Application.id, GrantLine.year, GrantLine.ore, decided_on),
+            *_build_entry_columns(
+                Stage.GRANTED, Application.id, GrantLine.year, GrantLine.ore, decided_on
+            ),
             func.coalesce(replaced_on, Application.declined_on).label("until"),
             decision.id.label("source_id"),
             cast(null(), Text).label("payment_kind"),
@@ -142,7 +148,9 @@ def _select_grants(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
         .where(
             decision.kind.in_(sorted(GRANTING)), CARRYING_RECORD.is_not(None) | decision.moved_in
         )
-        .where(_within(scope, keys, GrantLine.year, Application.id, Application.extends_id))
+        .where(
+            _build_scope_filter(scope, keys, GrantLine.year, Application.id, Application.extends_id)
+        )
         .group_by(decision.id, Application.id, GrantLine.year)
     )
 
@@ -151,7 +159,9 @@ def _select_returns(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
     change, application_id = LineChange, Initiative.application_id
     return (
         select(
-            *_columns(Stage.RETURNED, application_id, change.year, change.ore, change.made_on),
+            *_build_entry_columns(
+                Stage.RETURNED, application_id, change.year, change.ore, change.made_on
+            ),
             cast(null(), Date),
             change.id,
             cast(null(), Text),
@@ -159,17 +169,19 @@ def _select_returns(scope: _Scope, keys: Any) -> Select[*tuple[Any, ...]]:
         )
         .join_from(change, Initiative, Initiative.id == change.initiative_id)
         .where(change.target.is_(None), change.struck_on.is_(None))
-        .where(_within(scope, keys, change.year, application_id))
+        .where(_build_scope_filter(scope, keys, change.year, application_id))
         .group_by(change.id, application_id)
     )
 
 
 def _select_payments(scope: _Scope, keys: Any, paid_during: Any) -> Select[*tuple[Any, ...]]:
     part = PaymentPart
-    within = _within(scope, keys, part.year, part.application_id)
+    within = _build_scope_filter(scope, keys, part.year, part.application_id)
     return (
         select(
-            *_columns(Stage.PAID, part.application_id, part.year, part.ore, Payment.paid_on),
+            *_build_entry_columns(
+                Stage.PAID, part.application_id, part.year, part.ore, Payment.paid_on
+            ),
             cast(null(), Date),
             Payment.id,
             cast(Payment.kind, Text),
@@ -193,7 +205,11 @@ def _select_money(scope: _Scope, *, keys: Sequence[int], first: date, last: date
     statement = select(rows, Application.paragraph_label).join_from(
         rows, Application, Application.id == rows.c.application_id
     )
-    return with_activity(statement).where(rows.c.ore != 0).order_by(rows.c.day, rows.c.source_id)
+    return (
+        add_activity_columns(statement)
+        .where(rows.c.ore != 0)
+        .order_by(rows.c.day, rows.c.source_id)
+    )
 
 
 def _to_entry(row: Any) -> Entry:
@@ -246,14 +262,14 @@ def _select_reported(scope: _Scope, *, keys: Sequence[Any]) -> db.Statement:
         .join(FigureBatch, FigureBatch.id == version.batch_id)
         .join(Figure, Figure.batch_id == FigureBatch.id)
         .where(Figure.measure.in_([ReportedMeasure.USED, ReportedMeasure.FORECAST]))
-        .where(_within(scope, keys, Figure.ends_on, initiative.application_id))
+        .where(_build_scope_filter(scope, keys, Figure.ends_on, initiative.application_id))
         .group_by(initiative.id, report.id, version.id, FigureBatch.id)
         .group_by(Figure.measure, Figure.ends_on)
         .order_by(report.number, version.number)
     )
 
 
-def _reported_entries(rows: Sequence[Any]) -> Iterator[Entry]:
+def _iter_reported_entries(rows: Sequence[Any]) -> Iterator[Entry]:
     """Yield ledger entries from reports, dated by the period covered, not by arrival.
 
     A report states what is used so far in each year, so its entry is what it adds to the last one.
@@ -262,16 +278,18 @@ def _reported_entries(rows: Sequence[Any]) -> Iterator[Entry]:
     for row in rows:
         closes_year = row.is_last or row.ends_on >= row.year_end
         if (row.measure is ReportedMeasure.USED) == bool(closes_year):
-            yield _to_reported(row, Stage.OWNER_ESTIMATE, row.ore)
+            yield _to_reported_entry(row, Stage.OWNER_ESTIMATE, row.ore)
         if row.measure is ReportedMeasure.USED and row.accepted_at:
             accepted[row.initiative_id, row.year_end.year, row.number] = row
-    so_far: dict[tuple[int, int], int] = {}
+    used_so_far: dict[tuple[int, int], int] = {}
     for (initiative_id, year, _), row in accepted.items():
-        yield _to_reported(row, Stage.USED, row.ore - so_far.get((initiative_id, year), 0))
-        so_far[initiative_id, year] = row.ore
+        yield _to_reported_entry(
+            row, Stage.USED, row.ore - used_so_far.get((initiative_id, year), 0)
+        )
+        used_so_far[initiative_id, year] = row.ore
 
 
-def _to_reported(row: Any, stage: Stage, ore: int) -> Entry:
+def _to_reported_entry(row: Any, stage: Stage, ore: int) -> Entry:
     sent_on = clock.local_date(row.given_at)
     return Entry(
         stage,
@@ -285,7 +303,9 @@ def _to_reported(row: Any, stage: Stage, ore: int) -> Entry:
     )
 
 
-def _read(session: Session, scope: _Scope, keys: Sequence[int], *, reports: bool) -> list[Entry]:
+def _load_entries(
+    session: Session, scope: _Scope, keys: Sequence[int], *, reports: bool
+) -> list[Entry]:
     years = keys if scope is _Scope.YEARS else [1]
     days = {"first": date(min(years), 1, 1), "last": date(max(years), 12, 31)}
     entries = [
@@ -294,7 +314,7 @@ def _read(session: Session, scope: _Scope, keys: Sequence[int], *, reports: bool
     if reports:
         figure_keys = [date(year, 12, 31) for year in keys] if scope is _Scope.YEARS else keys
         rows = db.fetch_rows(session, _select_reported(scope, keys=figure_keys)).all()
-        entries += _reported_entries(rows)
+        entries += _iter_reported_entries(rows)
     return entries
 
 
@@ -306,7 +326,7 @@ def read_entries(
     return db.memoize(
         session,
         f"entries {scope} {keys} {reports}",
-        lambda: _read(session, scope, keys, reports=reports),
+        lambda: _load_entries(session, scope, keys, reports=reports),
     )
 
 
@@ -342,23 +362,23 @@ def read_initiative(
     entries = db.memoize(
         session,
         f"entries of applications {ids} {reports}",
-        lambda: _read(session, _Scope.APPLICATIONS, ids, reports=reports),
+        lambda: _load_entries(session, _Scope.APPLICATIONS, ids, reports=reports),
     )
     return Ledger.on(entries, as_of)
 
 
-def total_granted(session: Session, initiative: Initiative) -> int:
+def sum_granted(session: Session, initiative: Initiative) -> int:
     """Sum the öre granted to an initiative over all its years."""
     return read_initiative(session, initiative).total(Measure.GRANTED)
 
 
-def list_totals_granted(session: Session, initiatives: Collection[Initiative]) -> dict[int, int]:
+def map_granted_totals(session: Session, initiatives: Collection[Initiative]) -> dict[int, int]:
     """Map initiative ids to the öre granted over all their years."""
     extended = select(InitiativeExtension.application_id).where(
         InitiativeExtension.initiative_id.in_({initiative.id for initiative in initiatives})
     )
     ids = {*(initiative.application_id for initiative in initiatives), *session.scalars(extended)}
-    entries = _read(session, _Scope.APPLICATIONS, sorted(ids), reports=False)
+    entries = _load_entries(session, _Scope.APPLICATIONS, sorted(ids), reports=False)
     return Ledger.on(entries, None).by_initiative(Measure.GRANTED)
 
 

@@ -13,7 +13,7 @@ from app.documents.word import parse_prose
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import queries
 from app.funding.payments.domain import AMOUNT_WORDS, RequestState
-from app.funding.payments.domain.account import Account, Key, LineAccount, drawn
+from app.funding.payments.domain.account import Account, Key, LineAccount, allocate_to_grants
 from app.funding.payments.domain.years import YearAccount, list_columns
 from app.funding.payments.models import Payment, PaymentList, PaymentRequest
 from app.kernel.core import clock
@@ -29,100 +29,116 @@ ASSURANCE = (
 )
 
 
-def _cited(grants: Iterable[Application]) -> str:
-    return "; ".join(one.decision_words for one in grants)
+def _cite_decisions(grants: Iterable[Application]) -> str:
+    return "; ".join(application.decision_words for application in grants)
 
 
-def grants_of(session: Session, row: PaymentRequest) -> list[Application]:
+def list_paying_grants(session: Session, request: PaymentRequest) -> list[Application]:
     """List the applications whose grants pay a request, or would if approved today."""
-    if row.payment:
-        return row.payment.grants
-    found = row.initiative
-    paying = {one.application_id for one in drawn(queries.account(session, found), row.amounts)}
-    every = [one.application for one in initiatives.grants(session, found)]
-    return [one for one in every if one.id in paying] or every
+    if request.payment:
+        return request.payment.grants
+    initiative = request.initiative
+    paying_ids = {
+        part.application_id
+        for part in allocate_to_grants(queries.get_account(session, initiative), request.amounts)
+    }
+    all_grants = [grant.application for grant in initiatives.list_grants(session, initiative)]
+    return [application for application in all_grants if application.id in paying_ids] or all_grants
 
 
-def _figures(lines: Sequence[LineAccount], amounts: Mapping[Key, int]) -> dict[str, str]:
-    now = sum(amounts.get(one.key, 0) for one in lines)
+def _sum_line_figures(lines: Sequence[LineAccount], amounts: Mapping[Key, int]) -> dict[str, str]:
+    requested = sum(amounts.get(line.key, 0) for line in lines)
     return {
-        "beviljat": format_kronor(sum(one.in_force for one in lines)),
-        "tidigare": format_kronor(sum(one.taken for one in lines)),
-        "nu": format_kronor(now),
-        "kvar": format_kronor(sum(one.free for one in lines) - now),
+        "beviljat": format_kronor(sum(line.in_force for line in lines)),
+        "tidigare": format_kronor(sum(line.taken for line in lines)),
+        "nu": format_kronor(requested),
+        "kvar": format_kronor(sum(line.free for line in lines) - requested),
     }
 
 
-def table(money: Account, amounts: Mapping[Key, int]) -> dict[str, Any]:
+def build_request_table(account: Account, amounts: Mapping[Key, int]) -> dict[str, Any]:
     """Build the table of every budget line in a request's years, with a totals row."""
     years = {key.year for key in amounts}
-    keys = dict.fromkeys([*(one.key for one in money.lines if one.key.year in years), *amounts])
-    lines = [money.line(key) for key in keys]
+    keys = dict.fromkeys(
+        [*(line.key for line in account.lines if line.key.year in years), *amounts]
+    )
+    lines = [account.get_line(key) for key in keys]
     return {
-        "rader": [{"kostnad": str(one.key), **_figures([one], amounts)} for one in lines],
-        "summa": _figures(lines, amounts),
+        "rader": [
+            {"kostnad": str(line.key), **_sum_line_figures([line], amounts)} for line in lines
+        ],
+        "summa": _sum_line_figures(lines, amounts),
     }
 
 
-def _amount_heading(row: PaymentRequest) -> str:
-    return AMOUNT_WORDS.get(row.state, "Rekvirerat") + (" utan moms" if row.vat_ore else "")
+def _get_amount_heading(request: PaymentRequest) -> str:
+    return AMOUNT_WORDS.get(request.state, "Rekvirerat") + (" utan moms" if request.vat_ore else "")
 
 
-def _describe_invoice(row: PaymentRequest) -> Iterator[str]:
+def _describe_invoice(request: PaymentRequest) -> Iterator[str]:
     """Yield paragraphs for ``avser``, so that an association's own template prints them too."""
-    if row.invoice_number:
-        yield f"Fakturanummer: {row.invoice_number}"
-    if row.vat_ore:
-        yield f"Belopp med moms: {row.amount_words}"
-    if row.project_code:
-        yield f"Projektkod: {row.project_code}"
+    if request.invoice_number:
+        yield f"Fakturanummer: {request.invoice_number}"
+    if request.vat_ore:
+        yield f"Belopp med moms: {request.amount_words}"
+    if request.project_code:
+        yield f"Projektkod: {request.project_code}"
 
 
-def request_context(session: Session, row: PaymentRequest, sent: str = "") -> dict[str, Any]:
+def build_request_context(
+    session: Session, request: PaymentRequest, sent: str = ""
+) -> dict[str, Any]:
     """Build the REKVISITION template data for a request that is not yet a payment."""
-    found = row.initiative
+    initiative = request.initiative
     return {
         "forbund": build_letterhead(organisation.get_association(session)),
         "dokumenttyp": "Rekvisition" if sent else "Rekvisition, utkast",
         "organ": "Kansliet",
         "datum": clock.today().isoformat(),
-        "dnr": found.case.number,
-        "rubrik": f"Rekvisition {row.number} för {found.name}",
-        "belopp_rubrik": _amount_heading(row),
-        "mottagare": row.payee,
-        "orgnr": row.organisation_number,
-        "konto": row.giro,
-        "referens": row.reference,
-        "beslutet": _cited(grants_of(session, row)),
-        **table(queries.account(session, found), row.amounts),
-        "avser": parse_prose("\n\n".join([row.purpose, *_describe_invoice(row)])),
-        "underlag": [one.file_version.filename for one in row.files],
+        "dnr": initiative.case.number,
+        "rubrik": f"Rekvisition {request.number} för {initiative.name}",
+        "belopp_rubrik": _get_amount_heading(request),
+        "mottagare": request.payee,
+        "orgnr": request.organisation_number,
+        "konto": request.giro,
+        "referens": request.reference,
+        "beslutet": _cite_decisions(list_paying_grants(session, request)),
+        **build_request_table(queries.get_account(session, initiative), request.amounts),
+        "avser": parse_prose("\n\n".join([request.purpose, *_describe_invoice(request)])),
+        "underlag": [attachment.file_version.filename for attachment in request.files],
         "intyg": ASSURANCE,
-        "foretradare": row.signatory,
+        "foretradare": request.signatory,
         "inskickad": sent,
-        "granskad": f"{row.checked_on} av {row.checked_by.name}" if row.checked_by else "",
-        "attesterad": f"{row.approved_on} av {row.approved_by.name}" if row.approved_by else "",
+        "granskad": f"{request.checked_on} av {request.checked_by.name}"
+        if request.checked_by
+        else "",
+        "attesterad": f"{request.approved_on} av {request.approved_by.name}"
+        if request.approved_by
+        else "",
     }
 
 
-def afterwards(row: PaymentRequest) -> dict[str, Any]:
+def build_closed_request_context(request: PaymentRequest) -> dict[str, Any]:
     """Return a closed request's frozen template data, retitled with its outcome."""
-    paid_on = row.payment.paid_on if row.payment else None
-    ended = {RequestState.PAID: f"utbetald {paid_on}", RequestState.WITHDRAWN: "återtagen"}
-    how = ended.get(row.state, "stoppad" if row.payment else "avslagen")
-    said: dict[str, Any] = {
-        "dokumenttyp": f"Rekvisition, {how}",
-        "belopp_rubrik": _amount_heading(row),
+    paid_on = request.payment.paid_on if request.payment else None
+    outcome_by_state = {
+        RequestState.PAID: f"utbetald {paid_on}",
+        RequestState.WITHDRAWN: "återtagen",
+    }
+    outcome_text = outcome_by_state.get(request.state, "stoppad" if request.payment else "avslagen")
+    overrides: dict[str, Any] = {
+        "dokumenttyp": f"Rekvisition, {outcome_text}",
+        "belopp_rubrik": _get_amount_heading(request),
     }
     if not paid_on:  # nothing was taken from what is left
-        said["rader"] = [one | {"kvar": "–"} for one in row.frozen["rader"]]
-        said["summa"] = row.frozen["summa"] | {"kvar": "–"}
-    return row.frozen | said
+        overrides["rader"] = [line | {"kvar": "–"} for line in request.frozen["rader"]]
+        overrides["summa"] = request.frozen["summa"] | {"kvar": "–"}
+    return request.frozen | overrides
 
 
-def _persons(row: PaymentRequest | None) -> list[Cell]:
-    both = (row.checked_by, row.approved_by) if row else (None, None)
-    return [one.name if one else None for one in both]
+def _list_approver_names(request: PaymentRequest | None) -> list[Cell]:
+    approvers = (request.checked_by, request.approved_by) if request else (None, None)
+    return [person.name if person else None for person in approvers]
 
 
 _LIST_HEAD = (
@@ -132,48 +148,56 @@ _LIST_HEAD = (
 )  # fmt: skip
 
 
-def _describe_new_account(row: PaymentRequest) -> str:
-    confirmer = row.account_confirmed_by
+def _describe_new_account(request: PaymentRequest) -> str:
+    confirmer = request.account_confirmed_by
     return f"Nytt konto, avstämt av {confirmer.name}" if confirmer else ""
 
 
-def _listed(session: Session, payment: Payment, row: PaymentRequest) -> list[Cell]:
-    found, years = payment.initiative, list(payment.by_year)
+def _build_payment_list_row(
+    session: Session, payment: Payment, request: PaymentRequest
+) -> list[Cell]:
+    initiative, years = payment.initiative, list(payment.by_year)
     remark = ""
     if payment.paid_on:
-        remark = f"Redan betald {payment.paid_on}: {row.amount_words}"
-    elif payment.struck_on or queries.faults(session, row):
-        remark = f"Ska inte betalas: {row.amount_words}"
+        remark = f"Redan betald {payment.paid_on}: {request.amount_words}"
+    elif payment.struck_on or queries.check_request(session, request):
+        remark = f"Ska inte betalas: {request.amount_words}"
     shares = [f"{year}: {format_kronor(ore)}" for year, ore in payment.by_year.items()]
     return [
-        row.payee,
-        row.organisation_number,
-        row.giro,
-        None if remark else Ore(row.gross_ore),
-        row.reference or f"{found.case.number} rekv {row.number}",
-        found.name,
-        found.case.number,
-        str(row.number),
+        request.payee,
+        request.organisation_number,
+        request.giro,
+        None if remark else Ore(request.gross_ore),
+        request.reference or f"{initiative.case.number} rekv {request.number}",
+        initiative.name,
+        initiative.case.number,
+        str(request.number),
         "; ".join(shares) if years[1:] else str(years[0]),
-        _cited(payment.grants),
-        *_persons(row),
-        row.approved_on,
-        remark or _describe_new_account(row),
-        row.invoice_number,
-        Ore(row.vat_ore) if row.vat_ore and not remark else None,
-        row.project_code,
+        _cite_decisions(payment.grants),
+        *_list_approver_names(request),
+        request.approved_on,
+        remark or _describe_new_account(request),
+        request.invoice_number,
+        Ore(request.vat_ore) if request.vat_ore and not remark else None,
+        request.project_code,
     ]
 
 
-def list_as_xlsx(session: Session, listed: PaymentList) -> bytes:
+def render_payment_list(session: Session, payment_list: PaymentList) -> bytes:
     """Render a payment list in Excel; paid or stopped transfers have no amount."""
-    rows = [_listed(session, one, one.request) for one in listed.payments if one.request]
+    rows = [
+        _build_payment_list_row(session, payment, payment.request)
+        for payment in payment_list.payments
+        if payment.request
+    ]
     to_pay = (row[_LIST_HEAD.index("Att betala, kr")] for row in rows)
     total = sum(cell.ore for cell in to_pay if isinstance(cell, Ore))
     # In words, so that neither a sum of the column nor an import takes it for one more transfer.
     payer = organisation.get_association(session).name
     rows += [[], [f"Summa att betala: {format_kronor(total)}"], [f"Betalare: {payer}"]]
-    return to_xlsx(f"Utbetalningslista {listed.number}", _LIST_HEAD, rows, made_on=listed.made_on)
+    return to_xlsx(
+        f"Utbetalningslista {payment_list.number}", _LIST_HEAD, rows, made_on=payment_list.made_on
+    )
 
 
 _BOOK_HEAD = (
@@ -182,48 +206,53 @@ _BOOK_HEAD = (
 )  # fmt: skip
 
 
-def payments_as_xlsx(title: str, payments: Iterable[Payment]) -> bytes:
+def render_paid_payments(title: str, payments: Iterable[Payment]) -> bytes:
     """Render paid payments in Excel, a row per line and §, to reconcile with the books."""
     rows: list[list[Cell]] = [
         [
-            one.paid_on,
-            one.initiative.name,
-            one.initiative.case.number,
-            one.request.payee if one.request else one.initiative.owner,
-            one.name,
+            payment.paid_on,
+            payment.initiative.name,
+            payment.initiative.case.number,
+            payment.request.payee if payment.request else payment.initiative.owner,
+            payment.name,
             part.text,
             part.year,
             Ore(part.ore),
-            _cited([part.application]),
-            *_persons(one.request),
-            None if one.request else one.made_by,
-            one.listed.number if one.listed else None,
-            one.note,
+            _cite_decisions([part.application]),
+            *_list_approver_names(payment.request),
+            None if payment.request else payment.made_by,
+            payment.listed.number if payment.listed else None,
+            payment.note,
         ]
-        for one in payments
-        if one.paid_on and not one.struck_on
-        for part in one.parts
+        for payment in payments
+        if payment.paid_on and not payment.struck_on
+        for part in payment.parts
     ]
     return to_xlsx(title, _BOOK_HEAD, rows, made_on=clock.today())
 
 
-def _amount(money: YearAccount, name: str) -> Cell:
-    return "Okänt" if name in {"paid", "free"} and money.unknown else Ore(getattr(money, name))
+def _get_amount_cell(account: YearAccount, name: str) -> Cell:
+    return "Okänt" if name in {"paid", "free"} and account.unknown else Ore(getattr(account, name))
 
 
-def year_as_xlsx(
+def render_year_summary(
     title: str, year: int, activities: Iterable[tuple[Application, str, YearAccount]]
 ) -> bytes:
     """Render a year's amounts in Excel, a row per initiative."""
     columns = list_columns(year)
     rows: list[list[Cell]] = [
         [
-            money.activity.name,
+            account.activity.name,
             owner,
             application.case_number,
-            *(_amount(money, name) for _, name, _ in columns),
+            *(_get_amount_cell(account, name) for _, name, _ in columns),
         ]
-        for application, owner, money in activities
+        for application, owner, account in activities
     ]
-    head = ("Insats", "Huvudman", "Diarienummer", *(f"{heading}, kr" for heading, *_ in columns))
-    return to_xlsx(title, head, rows, made_on=clock.today())
+    headings = (
+        "Insats",
+        "Huvudman",
+        "Diarienummer",
+        *(f"{heading}, kr" for heading, *_ in columns),
+    )
+    return to_xlsx(title, headings, rows, made_on=clock.today())

@@ -7,7 +7,7 @@ from wtforms import BooleanField, RadioField, SelectField, SelectMultipleField
 from wtforms.validators import InputRequired, Optional
 
 from app.funding.payments.documents import ASSURANCE
-from app.funding.payments.domain import GIROS, Asked, account_number
+from app.funding.payments.domain import GIROS, RequestContent, format_giro_account
 from app.funding.payments.domain.account import Key, LineAccount
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.http.forms import (
@@ -39,12 +39,12 @@ class StepForm(VersionForm):
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The input as service arguments."""
-        own = {
+        values = {
             name: self[name].data
             for name in ("note", "day", "confirmed", "project_code")
             if name in self
         }
-        return {"version": self.expected_version, **own}
+        return {"version": self.expected_version, **values}
 
 
 class SendForm(StepForm):
@@ -113,12 +113,12 @@ class _GiroForm(StepForm):
         """Validate the giro number here, so that its error is shown with all the others."""
         try:
             if self.giro_kind.data in GIROS:
-                account_number(self.giro_kind.data, field.data or "")
+                format_giro_account(self.giro_kind.data, field.data or "")
         except DomainError as error:
             raise ValidationError(format_error(error)) from None
 
 
-def giro_fields(account: str) -> dict[str, str]:
+def split_giro_account(account: str) -> dict[str, str]:
     """Split "Bankgiro 670-6600" into a form's two fields."""
     kind, _, number = account.partition(" ")
     return {"giro_kind": kind or "Bankgiro", "giro": number}
@@ -132,25 +132,25 @@ class LinesForm(StepForm):
     @property
     def amounts(self) -> dict[Key, int]:
         """The entered non-zero amounts, by line."""
-        return {one.key: ore for one in self.lines if (ore := self[one.key.field].data)}
+        return {line.key: ore for line in self.lines if (ore := self[line.key.field].data)}
 
-    def fits(self, faults: Iterable[DomainError]) -> bool:
+    def add_errors_and_check(self, errors: Iterable[DomainError]) -> bool:
         """Add the errors to the form, and return whether the form is free of errors."""
-        for fault in faults:
-            self.add_domain_error(fault)
+        for error in errors:
+            self.add_domain_error(error)
         return not self.summary_errors
 
 
 L = TypeVar("L", bound=LinesForm)
 
 
-def with_lines(
-    kind: type[L], lines: Sequence[LineAccount], amounts: Mapping[Key, int], **data: Any
+def build_lines_form(
+    form_class: type[L], lines: Sequence[LineAccount], amounts: Mapping[Key, int], **initial: Any
 ) -> L:
     """Instantiate a form class with an added amount field for each budget line."""
-    fields = {one.key.field: MoneyField(str(one.key)) for one in lines}
-    data |= {key.field: ore or None for key, ore in amounts.items()}
-    return kind.with_fields({**fields, "lines": lines}, **data)
+    fields = {line.key.field: MoneyField(str(line.key)) for line in lines}
+    initial |= {key.field: ore or None for key, ore in amounts.items()}
+    return form_class.with_fields({**fields, "lines": lines}, **initial)
 
 
 class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
@@ -190,16 +190,16 @@ class RequestForm(LinesForm, _GiroForm, InlineConflictForm):
     )
 
     @property
-    def asked(self) -> Asked:
+    def asked(self) -> RequestContent:
         """The input as the request's content."""
         names = ("purpose", "giro_kind", "giro", "signatory", "reference", "invoice_number")
         texts = {name: self[name].data or "" for name in names}
-        return Asked(self.amounts, vat_ore=self.vat.data or 0, **texts)
+        return RequestContent(self.amounts, vat_ore=self.vat.data or 0, **texts)
 
     @property
     def uploads(self) -> list[Any]:
         """Return the files that were chosen."""
-        return [one for one in self.file.data or () if getattr(one, "filename", "")]
+        return [upload for upload in self.file.data or () if getattr(upload, "filename", "")]
 
 
 class ReleaseForm(LinesForm, NoteForm):

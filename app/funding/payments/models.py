@@ -22,7 +22,7 @@ from app.kernel.database.erasure_log import ERASED_TEXT
 _OPEN = text("state IN ('draft', 'returned', 'sent', 'checked')")
 
 
-class _OnLine:
+class _LineAmountMixin:
     """An amount on one granted line."""
 
     text: Mapped[str]
@@ -103,12 +103,12 @@ class PaymentRequest(Base):
     @property
     def amounts(self) -> dict[Key, int]:
         """The requested öre by line."""
-        return {one.key: one.ore for one in self.lines}
+        return {line.key: line.ore for line in self.lines}
 
     @property
     def ore(self) -> int:
         """The total requested from the grant, without moms."""
-        return sum(one.ore for one in self.lines)
+        return sum(line.ore for line in self.lines)
 
     @property
     def gross_ore(self) -> int:
@@ -141,7 +141,7 @@ class PaymentRequest(Base):
         return f"/insatser/{self.initiative_id}/rekvisitioner/{self.number}"
 
 
-class RequestLine(_OnLine, Base):
+class RequestLine(_LineAmountMixin, Base):
     """What a request asks for on one line."""
 
     __tablename__ = "request_line"
@@ -178,7 +178,7 @@ class PaymentList(Base):
     @property
     def unpaid(self) -> list[Payment]:
         """The payments that are neither paid nor voided."""
-        return [one for one in self.payments if not (one.paid_on or one.struck_on)]
+        return [payment for payment in self.payments if not (payment.paid_on or payment.struck_on)]
 
 
 class Payment(Base):
@@ -214,7 +214,7 @@ class Payment(Base):
     @property
     def ore(self) -> int:
         """Return its amount."""
-        return sum(one.ore for one in self.parts)
+        return sum(part.ore for part in self.parts)
 
     @property
     def by_year(self) -> dict[int, int]:
@@ -229,10 +229,10 @@ class Payment(Base):
     @property
     def grants(self) -> list[Application]:
         """The applications whose decisions fund the payment."""
-        return list(dict.fromkeys(one.application for one in self.parts))
+        return list(dict.fromkeys(part.application for part in self.parts))
 
 
-class PaymentPart(_OnLine, Base):
+class PaymentPart(_LineAmountMixin, Base):
     """The share of a payment on one line that one § has granted."""
 
     __tablename__ = "payment_part"
@@ -245,7 +245,7 @@ class PaymentPart(_OnLine, Base):
     application: Mapped[Application] = relationship()
 
 
-class LineChange(_OnLine, Base):
+class LineChange(_LineAmountMixin, Base):
     """Money that the office took from a line: to another (rule MOVE), or back to the frame."""
 
     __tablename__ = "line_change"
@@ -294,11 +294,11 @@ class RepaymentClaim(Base):
     @property
     def outstanding(self) -> int:
         """The öre still to be repaid."""
-        back = sum(one.ore for one in self.payments if not one.struck_on)
-        return 0 if self.struck_on else max(self.ore + back, 0)
+        repaid_ore = sum(payment.ore for payment in self.payments if not payment.struck_on)
+        return 0 if self.struck_on else max(self.ore + repaid_ore, 0)
 
 
-Strikable = Payment | LineChange | RepaymentClaim  # what the office enters itself
+VoidableEntry = Payment | LineChange | RepaymentClaim  # what the office enters itself
 
 
 class Settlement(Base):

@@ -28,14 +28,18 @@ def _build_account_path(initiative: Initiative) -> str:
 
 def queue_to_owner(session: Session, initiative: Initiative, email: Email) -> None:
     queue_reminder_email(
-        session, ReminderEmail(reports.recipients(session, initiative), email), initiative
+        session,
+        ReminderEmail(reports.list_initiative_recipients(session, initiative), email),
+        initiative,
     )
 
 
 def _list_payees(session: Session, request: PaymentRequest) -> list[tuple[str, str]]:
     """List the owner's side, and a former owner's if the request is to be paid to it."""
-    former = [(person.name, person.email) for person in queries.former_payees(session, request)]
-    return [*reports.recipients(session, request.initiative), *former]
+    former = [
+        (person.name, person.email) for person in queries.list_former_payees(session, request)
+    ]
+    return [*reports.list_initiative_recipients(session, request.initiative), *former]
 
 
 def queue_to_payees(session: Session, request: PaymentRequest, email: Email) -> None:
@@ -52,7 +56,7 @@ def _build_approval_request(
         request=request,
         verb=STEP_WORDS[NEXT_STEP[request.state]],
     )
-    approvers = queries.in_turn(session, request)
+    approvers = queries.list_next_approvers(session, request)
     return ReminderEmail([(person.name, person.email) for person in approvers], email)
 
 
@@ -70,7 +74,9 @@ def queue_void_request(session: Session, payment: Payment, *, requester: str, en
         entry=entry,
         path=f"{_build_account_path(payment.initiative)}/stryk/betalning/{payment.id}",
     )
-    people = [(person.name, person.email) for person in queries.second_persons(session, payment)]
+    people = [
+        (person.name, person.email) for person in queries.list_void_confirmers(session, payment)
+    ]
     queue_reminder_email(session, ReminderEmail(people, email), payment.initiative)
 
 
@@ -83,7 +89,7 @@ def _build_claim_reminder(session: Session, claim: RepaymentClaim, _today: date)
     email = render_email(
         "funding/payments/email/claim_reminder.txt", initiative=claim.initiative, claim=claim
     )
-    return ReminderEmail(reports.recipients(session, claim.initiative), email)
+    return ReminderEmail(reports.list_initiative_recipients(session, claim.initiative), email)
 
 
 def _build_change_reminder(
@@ -101,7 +107,7 @@ def _await_request(session: Session, request: PaymentRequest, today: date) -> Aw
     if is_returned:
         names = [request.payee]
     else:
-        names = [person.name for person in queries.in_turn(session, request)]
+        names = [person.name for person in queries.list_next_approvers(session, request)]
     build_reminder = _build_change_reminder if is_returned else _build_approval_request
     return Awaited(
         subject=request,
@@ -121,8 +127,10 @@ def list_awaited(session: Session, today: date) -> list[Awaited]:
     """List the changes, approvals and repayments that someone is to be reminded of."""
     requests = [
         _await_request(session, request, today)
-        for request in queries.requests_in(session, {RequestState.RETURNED, RequestState.CHECKED})
-        if not queries.awaited_reports(session, request.initiative)
+        for request in queries.list_requests_in_states(
+            session, {RequestState.RETURNED, RequestState.CHECKED}
+        )
+        if not queries.check_overdue_reports(session, request.initiative)
     ]
     return requests + [
         Awaited(
@@ -137,5 +145,5 @@ def list_awaited(session: Session, today: date) -> list[Awaited]:
             letter=partial(_build_claim_reminder, session, claim),
             filed=claim.initiative,
         )
-        for claim in queries.claims(session)
+        for claim in queries.list_outstanding_claims(session)
     ]

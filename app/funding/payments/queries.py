@@ -21,12 +21,12 @@ from app.funding.applications.models import Application
 from app.funding.approvers.queries import find_handlers, find_unconfirmed, list_approvers
 from app.funding.figures import queries as figures
 from app.funding.initiatives import queries as initiatives
-from app.funding.initiatives.domain import OVER
+from app.funding.initiatives.domain import FINISHED_STATES
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Measure
-from app.funding.ledger.queries import activity_of, read_grants, read_initiative
+from app.funding.ledger.queries import build_initiative_activity, read_grants, read_initiative
 from app.funding.payments import domain, models
-from app.funding.payments.domain import Hands, PaymentKind, RequestState
+from app.funding.payments.domain import PaymentKind, RequestParticipants, RequestState
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Due, GrantedPart, Key, LineAccount
 from app.funding.payments.domain.years import YearAccount, summarize_year
@@ -51,44 +51,50 @@ from app.kernel.database.audit_log import AuditEntry
 from app.kernel.text.swedish import format_day
 
 
-def lock(session: Session, found: Initiative) -> None:
+def lock_initiative(session: Session, initiative: Initiative) -> None:
     """Lock the initiative's row for a change to its money, and expire cached objects."""
     session.flush()
-    session.execute(select(Initiative.id).where(Initiative.id == found.id).with_for_update())
+    session.execute(select(Initiative.id).where(Initiative.id == initiative.id).with_for_update())
     session.expire_all()
 
 
-def account(session: Session, found: Initiative) -> Account:
+def get_account(session: Session, initiative: Initiative) -> Account:
     """Return an initiative's balances per budget line; memoized."""
-    return db.memoize(session, f"account {found.id}", lambda: _compute_account(session, found))
+    return db.memoize(
+        session, f"account {initiative.id}", lambda: _compute_account(session, initiative)
+    )
 
 
-def _compute_account(session: Session, found: Initiative) -> Account:
+def _compute_account(session: Session, initiative: Initiative) -> Account:
     sums: defaultdict[Key, Counter[str]] = defaultdict(Counter)
-    for line in initiatives.granted_lines(session, found):
+    for line in initiatives.list_granted_lines(session, initiative):
         sums[Key(line.text, line.year)]["agreed"] += line.ore
-    signed = initiatives.application_ids(found)
-    unsigned = _unsigned(session, signed)
-    for change in (one for one in line_changes(session, found) if not one.struck_on):
+    signed_ids = initiatives.list_application_ids(initiative)
+    unsigned_ids = _list_unsigned_change_ids(session, signed_ids)
+    for change in (
+        line_change
+        for line_change in list_line_changes(session, initiative)
+        if not line_change.struck_on
+    ):
         if change.target is None:
             sums[change.key]["released"] += change.ore
         else:
             sums[change.key]["moved"] -= change.ore
             sums[Key(change.target, change.year)]["moved"] += change.ore
-    for line_key, ore in initiatives.signed_moves(session, found).items():
+    for line_key, ore in initiatives.sum_signed_moves(session, initiative).items():
         sums[Key(*line_key)]["moved"] -= ore
     parts = []
     for part, paid_on in session.execute(
         select(PaymentPart, Payment.paid_on)
         .join(Payment)
-        .where(Payment.initiative_id == found.id, Payment.struck_on.is_(None))
+        .where(Payment.initiative_id == initiative.id, Payment.struck_on.is_(None))
         .order_by(PaymentPart.id)
     ):
         sums[part.key]["paid" if paid_on else "approved"] += part.ore
         parts.append(GrantedPart(part.key, part.application_id, part.ore))
-    _cut(sums, _decided_lines(session, unsigned))
-    used = reports.used_by_final_report(session, found)
-    last_unknown = clock.today().year if found.payments_missing else 0
+    _apply_unsigned_cuts(sums, _sum_decided_lines(session, unsigned_ids))
+    used = reports.map_used_by_final_report(session, initiative)
+    last_unknown = clock.today().year if initiative.payments_missing else 0
     lines = [
         LineAccount(
             key,
@@ -99,31 +105,37 @@ def _compute_account(session: Session, found: Initiative) -> Account:
         for key in sorted(sums, key=lambda key: key.year)
         if any(sums[key].values())
     ]
-    raised = +_decided_lines(session, signed[1:])
-    return Account(lines, _grants(session, signed, unsigned), parts, raised)
+    raised = +_sum_decided_lines(session, signed_ids[1:])
+    return Account(lines, _load_remaining_grants(session, signed_ids, unsigned_ids), parts, raised)
 
 
-def _unsigned(session: Session, signed: Sequence[int]) -> list[int]:
+def _list_unsigned_change_ids(session: Session, signed_ids: Sequence[int]) -> list[int]:
     """Return the changes that the board has granted and that wait for their agreement."""
     return [
-        one.id
-        for one in agreement_queries.list_changes_under_way(session, signed)
-        if one.awaits_agreement
+        change.id
+        for change in agreement_queries.list_changes_under_way(session, signed_ids)
+        if change.awaits_agreement
     ]
 
 
-def _decided_lines(session: Session, changes: Sequence[int]) -> Counter[tuple[int, Key]]:
+def _sum_decided_lines(session: Session, change_ids: Sequence[int]) -> Counter[tuple[int, Key]]:
     """Sum what the decisions on some changes add to or take from each line."""
-    found: Counter[tuple[int, Key]] = Counter()
+    ore_by_line: Counter[tuple[int, Key]] = Counter()
     for decision in filter(
-        None, (ruling_queries.latest_in_effect(session, one) for one in changes)
+        None,
+        (
+            ruling_queries.find_decision_in_effect(session, application_id)
+            for application_id in change_ids
+        ),
     ):
         for line in decision.lines:
-            found[decision.application_id, Key(line.text, line.year)] += line.ore
-    return found
+            ore_by_line[decision.application_id, Key(line.text, line.year)] += line.ore
+    return ore_by_line
 
 
-def _cut(sums: Mapping[Key, Counter[str]], decided: Counter[tuple[int, Key]]) -> None:
+def _apply_unsigned_cuts(
+    sums: Mapping[Key, Counter[str]], decided: Counter[tuple[int, Key]]
+) -> None:
     """Add unsigned changes' cuts to ``sums``; an advance that only changes line is not owed."""
     raised = sum_by_key((key.year, ore) for (_, key), ore in (+decided).items())
     for (_, key), ore in (-decided).items():
@@ -134,37 +146,41 @@ def _cut(sums: Mapping[Key, Counter[str]], decided: Counter[tuple[int, Key]]) ->
             line["cut"] += ore - follows
 
 
-def _grants(
-    session: Session, signed: Sequence[int], unsigned: Sequence[int]
+def _load_remaining_grants(
+    session: Session, signed_ids: Sequence[int], unsigned_ids: Sequence[int]
 ) -> dict[tuple[int, int], int]:
     """Return each decision's funding: increases count once signed (rule AGR), cuts at once."""
     decided = [
-        (one, ruling_queries.granted_by_year(session, [one])) for one in (*signed, *unsigned)
+        (application_id, ruling_queries.sum_granted_by_year(session, [application_id]))
+        for application_id in (*signed_ids, *unsigned_ids)
     ]
-    return rules.standing_grants(
-        (one, {year: ore for year, ore in years.items() if ore < 0 or one in signed})
-        for one, years in decided
+    return rules.compute_remaining_grants(
+        (
+            application_id,
+            {year: ore for year, ore in years.items() if ore < 0 or application_id in signed_ids},
+        )
+        for application_id, years in decided
     )
 
 
-def committed_by_line(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
+def map_committed_by_line(session: Session, initiative: Initiative) -> dict[tuple[str, int], int]:
     """Return the öre that each line must keep, whatever is changed."""
-    return dict(rules.committed(account(session, found)).items())
+    return dict(rules.compute_committed(get_account(session, initiative)).items())
 
 
-def moved_by_line(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
+def map_moved_by_line(session: Session, initiative: Initiative) -> dict[tuple[str, int], int]:
     """Return the öre per line that the office has moved and no agreement includes yet."""
-    lines = account(session, found).lines if line_changes(session, found) else ()
-    return {one.key: one.moved for one in lines if one.moved}
+    lines = get_account(session, initiative).lines if list_line_changes(session, initiative) else ()
+    return {line.key: line.moved for line in lines if line.moved}
 
 
-def released_by_line(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
+def map_released_by_line(session: Session, initiative: Initiative) -> dict[tuple[str, int], int]:
     """Return the öre per line that the office has released to the frame."""
-    lines = account(session, found).lines if line_changes(session, found) else ()
-    return {one.key: one.released for one in lines}
+    lines = get_account(session, initiative).lines if list_line_changes(session, initiative) else ()
+    return {line.key: line.released for line in lines}
 
 
-def already_returned_by_year(
+def sum_already_returned_by_year(
     session: Session, application_id: int, change: Mapping[tuple[str, int], int]
 ) -> dict[int, int]:
     """Return the öre per year that a change would return to the frame a second time.
@@ -172,44 +188,54 @@ def already_returned_by_year(
     ``application_id`` is the application that the change continues, and ``change`` is each line's
     increase or decrease.
     """
-    found = initiatives.initiative_of(session, application_id)
-    if found is None or not line_changes(session, found):
+    initiative = initiatives.find_initiative_for_application(session, application_id)
+    if initiative is None or not list_line_changes(session, initiative):
         return {}
-    return rules.given_way(
-        account(session, found), {Key(*line): ore for line, ore in change.items()}
+    return rules.sum_overruled_releases(
+        get_account(session, initiative), {Key(*line): ore for line, ore in change.items()}
     )
 
 
-def agreement_is_out(session: Session, found: Initiative) -> bool:
+def has_offered_change_agreement(session: Session, initiative: Initiative) -> bool:
     """Return whether a change's agreement, with a new budget, is waiting to be signed."""
-    changes = agreement_queries.list_changes_under_way(session, initiatives.application_ids(found))
-    rows = (agreement_queries.agreement(session, one.id) for one in changes if one.topic)
-    return any(one and one.state is AgreementState.OFFERED for one in rows)
+    changes = agreement_queries.list_changes_under_way(
+        session, initiatives.list_application_ids(initiative)
+    )
+    agreements = (
+        agreement_queries.find_agreement(session, change.id) for change in changes if change.topic
+    )
+    return any(agreement and agreement.state is AgreementState.OFFERED for agreement in agreements)
 
 
-def unrecorded(session: Session, found: Initiative, money: Account) -> bool:
+def may_have_unrecorded_payments(
+    session: Session, initiative: Initiative, balances: Account
+) -> bool:
     """Return whether payments may be missing; the office's own statement takes precedence."""
-    if found.payments_missing is not None:
-        return found.payments_missing
-    return rules.unrecorded(money, due_now(session, found, money), clock.today())
+    if initiative.payments_missing is not None:
+        return initiative.payments_missing
+    return rules.is_probably_paid_elsewhere(
+        balances, compute_due_now(session, initiative, balances), clock.today()
+    )
 
 
-def payments_missing(session: Session) -> Sequence[Initiative]:
+def list_with_missing_payments(session: Session) -> Sequence[Initiative]:
     """List the initiatives whose earlier payments the office has yet to enter."""
     return db.execute(session, _select_payments_missing()).scalars().all()
 
 
 @db.prepared
 def _select_payments_missing() -> db.Statement:
-    history = Initiative.moved_in & Initiative.state.in_(OVER)  # its own page still says so
+    is_finished_import = Initiative.moved_in & Initiative.state.in_(
+        FINISHED_STATES
+    )  # its own page still says so
     return (
         select(Initiative)
-        .where(Initiative.payments_missing.is_(True), ~history)
+        .where(Initiative.payments_missing.is_(True), ~is_finished_import)
         .order_by(Initiative.name, Initiative.id)
     )
 
 
-def doubted(session: Session) -> Sequence[Payment]:
+def list_payments_to_void(session: Session) -> Sequence[Payment]:
     """List the entered payments that somebody has asked to have voided."""
     return db.execute(session, _select_doubted()).scalars().all()
 
@@ -219,14 +245,17 @@ def _select_doubted() -> db.Statement:
     return _select_payments(Payment.doubted_by_id.is_not(None), Payment.struck_on.is_(None))
 
 
-def lowered(session: Session, case_id: int | None = None) -> list[Initiative]:
+def list_lowered_initiatives(session: Session, case_id: int | None = None) -> list[Initiative]:
     """List the initiatives with a decided cut whose agreement is not yet signed."""
     cuts = _select_cuts()
     if case_id:
         cuts = cuts.where(Application.case_id == case_id)
     ids = db.fetch_rows(session, cuts).scalars()
-    found = (initiatives.initiative_of(session, one) for one in sorted(set(filter(None, ids))))
-    return list(filter(None, found))
+    lowered_initiatives = (
+        initiatives.find_initiative_for_application(session, application_id)
+        for application_id in sorted(set(filter(None, ids)))
+    )
+    return list(filter(None, lowered_initiatives))
 
 
 @db.prepared
@@ -246,63 +275,69 @@ def list_revised(session: Session) -> list[Initiative]:
 
 @db.prepared
 def _select_revised() -> db.Statement:
-    signed = initiatives.signed_applications()
+    signed = initiatives.select_signed_applications()
     revised = select(ApplicationDecision.application_id).where(ApplicationDecision.signed_for)
     ids = select(signed.c.initiative_id).where(signed.c.application_id.in_(revised))
     return select(Initiative).where(Initiative.id.in_(ids)).order_by(Initiative.id)
 
 
-def lowering(session: Session, found: Initiative) -> dict[Application, set[int]]:
+def map_lowering_changes(session: Session, initiative: Initiative) -> dict[Application, set[int]]:
     """Map each pending change to the years in which it would lower a line."""
     return {
-        one: {
+        change: {
             year
-            for line in ruling_queries.lines_of(session, one.id)
+            for line in ruling_queries.list_applied_lines(session, change.id)
             for year, ore in line.years.items()
             if ore < 0
         }
-        for one in agreement_queries.list_changes_under_way(
-            session, initiatives.application_ids(found)
+        for change in agreement_queries.list_changes_under_way(
+            session, initiatives.list_application_ids(initiative)
         )
     }
 
 
-def reported(session: Session, found: Initiative) -> dict[Key, int]:
+def map_reported_usage(session: Session, initiative: Initiative) -> dict[Key, int]:
     """Return the öre used per line by the latest report, for the years it fully covers."""
-    own = reports.schedule(session, found)
-    if not own.sent:
+    schedule = reports.get_schedule(session, initiative)
+    if not schedule.sent:
         return {}
-    row, batch = own.rows[max(own.sent)], own.sent[max(own.sent)].batch_id
+    report, batch_id = schedule.rows[max(schedule.sent)], schedule.sent[max(schedule.sent)].batch_id
     return {
         Key(text, year): ore
-        for (text, year), ore in sheet.used(figures.counts(session, [batch])[batch]).items()
-        if row.final or date(year, 12, 31) <= row.ends_on
+        for (text, year), ore in sheet.map_used_by_line(
+            figures.map_counts_by_batch(session, [batch_id])[batch_id]
+        ).items()
+        if report.final or date(year, 12, 31) <= report.ends_on
     }
 
 
 def list_year_accounts(
-    session: Session, initiative: Initiative, money: Account
+    session: Session, initiative: Initiative, balances: Account
 ) -> list[YearAccount]:
     """Return an initiative's money year by year."""
-    ledger, activity = read_initiative(session, initiative), activity_of(initiative)
-    years = sorted({*money.years, *ledger.by_year(Measure.GRANTED)})
-    return [summarize_year(ledger, activity, year, money.of(year)) for year in years]
+    ledger, activity = read_initiative(session, initiative), build_initiative_activity(initiative)
+    years = sorted({*balances.years, *ledger.by_year(Measure.GRANTED)})
+    return [
+        summarize_year(ledger, activity, year, balances.list_year_lines(year)) for year in years
+    ]
 
 
-def of_year(session: Session, year: int) -> list[tuple[Application, str, YearAccount]]:
+def list_accounts_for_year(
+    session: Session, year: int
+) -> list[tuple[Application, str, YearAccount]]:
     """List (first application, owner, sums) for each activity with money for a year."""
     ledger, rows = read_grants(session, [year]), []
     for activity in ledger.list_activities(year, [Measure.GRANTED, Measure.PAID_FOR_YEAR]):
         application = session.get_one(Application, activity.application_id)
         initiative = session.get(Initiative, activity.initiative_id or 0)
-        lines = account(session, initiative).of(year) if initiative else []
+        lines = get_account(session, initiative).list_year_lines(year) if initiative else []
         owner = initiative.owner if initiative else application.organisation
         if lines or ledger.total(Measure.GRANTED, year, activity):
             rows.append((application, owner, summarize_year(ledger, activity, year, lines)))
     return rows
 
 
-def marked() -> ColumnElement[bool]:
+def build_confidential_filter() -> ColumnElement[bool]:
     """Build the SQL condition for requests with a confidential case or record (rule O3)."""
     documents = (
         select(FileVersion.document_id)
@@ -315,52 +350,68 @@ def marked() -> ColumnElement[bool]:
     return initiatives.is_marked_case() | PaymentRequest.file_version_id.in_(versions)
 
 
-def is_marked(session: Session, row: PaymentRequest) -> bool:
+def is_request_confidential(session: Session, payment_request: PaymentRequest) -> bool:
     """Say whether one request may be secret (rule O3)."""
-    own = select(PaymentRequest.id).join(Initiative).where(PaymentRequest.id == row.id)
-    return session.scalar(own.where(marked())) is not None
+    query = (
+        select(PaymentRequest.id).join(Initiative).where(PaymentRequest.id == payment_request.id)
+    )
+    return session.scalar(query.where(build_confidential_filter())) is not None
 
 
-def due_now(session: Session, found: Initiative, money: Account) -> Due:
+def compute_due_now(session: Session, initiative: Initiative, balances: Account) -> Due:
     """Return the amount that the payment plan lets the owner request today."""
-    plan = [(one.due_on, one.ore) for one in initiatives.planned_payments(session, found)]
-    return rules.due(money, plan, clock.today())
+    plan = [
+        (payment.due_on, payment.ore)
+        for payment in initiatives.list_planned_payments(session, initiative)
+    ]
+    return rules.compute_due(balances, plan, clock.today())
 
 
-def version(session: Session, found: Initiative) -> int:
+def get_account_version(session: Session, initiative: Initiative) -> int:
     """Return a counter that grows with each money entry, to detect a double submit."""
-    entries = select(func.count()).where(
+    query = select(func.count()).where(
         AuditEntry.subject_type == Initiative.__tablename__,
-        AuditEntry.subject_id == found.id,
+        AuditEntry.subject_id == initiative.id,
         AuditEntry.action.startswith("economy."),
     )
-    return session.scalar(entries) or 0
+    return session.scalar(query) or 0
 
 
-def line_changes(session: Session, found: Initiative) -> Sequence[LineChange]:
+def list_line_changes(session: Session, initiative: Initiative) -> Sequence[LineChange]:
     """List the office's moves and releases for an initiative, oldest first."""
-    own = select(LineChange).where(LineChange.initiative_id == found.id)
-    return session.scalars(own.order_by(LineChange.id)).all()
+    query = select(LineChange).where(LineChange.initiative_id == initiative.id)
+    return session.scalars(query.order_by(LineChange.id)).all()
 
 
-def requests(session: Session, found: Initiative) -> Sequence[PaymentRequest]:
+def list_requests(session: Session, initiative: Initiative) -> Sequence[PaymentRequest]:
     """Return an initiative's requests, the latest first."""
-    own = select(PaymentRequest).where(PaymentRequest.initiative_id == found.id)
-    return session.scalars(own.order_by(PaymentRequest.number.desc())).all()
+    query = select(PaymentRequest).where(PaymentRequest.initiative_id == initiative.id)
+    return session.scalars(query.order_by(PaymentRequest.number.desc())).all()
 
 
-def request(session: Session, found: Initiative, number: int) -> PaymentRequest:
+def get_request(session: Session, initiative: Initiative, number: int) -> PaymentRequest:
     """Return one request; raises NotFound."""
-    row = session.scalar(select(PaymentRequest).filter_by(initiative_id=found.id, number=number))
-    return db.or_404(row)
+    payment_request = session.scalar(
+        select(PaymentRequest).filter_by(initiative_id=initiative.id, number=number)
+    )
+    return db.or_404(payment_request)
 
 
-def open_request(session: Session, found: Initiative) -> PaymentRequest | None:
+def find_open_request(session: Session, initiative: Initiative) -> PaymentRequest | None:
     """Return the request that is being written or dealt with; there is one at most."""
-    return next((one for one in requests(session, found) if one.state in domain.OPEN), None)
+    return next(
+        (
+            payment_request
+            for payment_request in list_requests(session, initiative)
+            if payment_request.state in domain.OPEN
+        ),
+        None,
+    )
 
 
-def requests_in(session: Session, states: Collection[RequestState]) -> Sequence[PaymentRequest]:
+def list_requests_in_states(
+    session: Session, states: Collection[RequestState]
+) -> Sequence[PaymentRequest]:
     """Return all requests in some states, the one that has waited longest first."""
     return db.execute(session, _select_requests_in(states=list(states))).scalars().all()
 
@@ -375,98 +426,135 @@ def _select_requests_in(*, states: list[RequestState]) -> db.Statement:
     )
 
 
-def awaited_reports(session: Session, found: Initiative) -> list[DomainError]:
+def check_overdue_reports(session: Session, initiative: Initiative) -> list[DomainError]:
     """Return an error for each overdue report, since it holds up payments (rule PAY)."""
     return [
         DomainError(
             "payment.report_due",
-            report=f"{one.name.lower()}en",
-            day=format_day(one.deadline),
-            number=one.number,
+            report=f"{report.name.lower()}en",
+            day=format_day(report.deadline),
+            number=report.number,
         )
-        for one in reports.overdue(session, found, clock.today())
+        for report in reports.list_overdue_reports(session, initiative, clock.today())
     ]
 
 
-def list_holds(session: Session, found: Initiative, money: Account) -> list[DomainError]:
+def list_holds(session: Session, initiative: Initiative, balances: Account) -> list[DomainError]:
     """List the errors that now block checking or approving any request (rule PAY)."""
-    unknown = [DomainError("payment.earlier_unknown")] if money.unknown else []
-    return [*unknown, *awaited_reports(session, found)]
+    unknown = [DomainError("payment.earlier_unknown")] if balances.unknown else []
+    return [*unknown, *check_overdue_reports(session, initiative)]
 
 
-def faults(session: Session, row: PaymentRequest) -> list[DomainError]:
+def check_request(session: Session, payment_request: PaymentRequest) -> list[DomainError]:
     """Return the errors of an unpaid request against today's balances and owner."""
-    found, money = row.initiative, account(session, row.initiative)
-    if row.state is RequestState.APPROVED:
-        return rules.unpayable(money.before(row.amounts), row.amounts)
-    if row.state in domain.WITH_OWNER and row.payee != found.owner:
-        return [DomainError("payment.other_owner", owner=found.owner)]
-    return rules.unpayable(money, row.amounts)
+    initiative, balances = (
+        payment_request.initiative,
+        get_account(session, payment_request.initiative),
+    )
+    if payment_request.state is RequestState.APPROVED:
+        return rules.check_payable(
+            balances.without_approved(payment_request.amounts), payment_request.amounts
+        )
+    if payment_request.state in domain.WITH_OWNER and payment_request.payee != initiative.owner:
+        return [DomainError("payment.other_owner", owner=initiative.owner)]
+    return rules.check_payable(balances, payment_request.amounts)
 
 
-def former_payees(session: Session, row: PaymentRequest) -> list[Person]:
+def list_former_payees(session: Session, payment_request: PaymentRequest) -> list[Person]:
     """List the people of a request's payee, if it has since handed the initiative over."""
-    former = initiatives.former_owners(session, row.initiative) if row.sent_on else ()
-    return [person for owner, person in former if owner == row.payee != row.initiative.owner]
+    former = (
+        initiatives.list_former_owners(session, payment_request.initiative)
+        if payment_request.sent_on
+        else ()
+    )
+    return [
+        person
+        for owner, person in former
+        if owner == payment_request.payee != payment_request.initiative.owner
+    ]
 
 
-def hands(session: Session, row: PaymentRequest, person_id: int) -> Hands:
+def load_participants(
+    session: Session, payment_request: PaymentRequest, person_id: int
+) -> RequestParticipants:
     """Load the facts about who has handled a request, for the state machine's guards."""
-    side = initiatives.access(session, row.initiative).owner_side
-    unconfirmed = find_unconfirmed(session) if row.state in domain.NEXT_STEP else {}
-    writers = _writers(session, row)
-    handlers = find_handlers(session, writers & side) if writers & side else {}
+    owner_side_ids = initiatives.load_access(session, payment_request.initiative).owner_side
+    unconfirmed = find_unconfirmed(session) if payment_request.state in domain.NEXT_STEP else {}
+    writers = _get_writer_ids(session, payment_request)
+    handlers = find_handlers(session, writers & owner_side_ids) if writers & owner_side_ids else {}
     helpers = frozenset[int]().union(*handlers.values())
-    return Hands(person_id, side, writers, row.checked_by_id, unconfirmed, helpers)
+    return RequestParticipants(
+        person_id, owner_side_ids, writers, payment_request.checked_by_id, unconfirmed, helpers
+    )
 
 
-def _writers(session: Session, row: PaymentRequest) -> frozenset[int]:
+def _get_writer_ids(session: Session, payment_request: PaymentRequest) -> frozenset[int]:
     """Return the ids of everyone who saved or sent a request that awaits the association."""
-    if row.state not in domain.WITH_ASSOCIATION:
+    if payment_request.state not in domain.WITH_ASSOCIATION:
         return frozenset()
-    logged = (
+    query = (
         select(User.person_id)
         .join(AuditEntry, AuditEntry.user_id == User.id)
-        .where(AuditEntry.subject_type == row.__tablename__, AuditEntry.subject_id == row.id)
+        .where(
+            AuditEntry.subject_type == payment_request.__tablename__,
+            AuditEntry.subject_id == payment_request.id,
+        )
         .where(AuditEntry.action.in_(["payment_request.saved", "payment_request.send"]))
     )
-    return frozenset({row.written_by_id, *session.scalars(logged)})
+    return frozenset({payment_request.written_by_id, *session.scalars(query)})
 
 
-def presidium(session: Session) -> list[SeatRow]:
+def list_presidium(session: Session) -> list[SeatRow]:
     """Return the chair and the vice chairs of the board, not those of a committee."""
     seats = organisation.list_seats_on(
         session, body_id=organisation.get_board(session).id, day=clock.today()
     )
-    return [one for one in seats if one.role in domain.PRESIDIUM]
+    return [seat for seat in seats if seat.role in domain.PRESIDIUM]
 
 
-def in_turn(session: Session, row: PaymentRequest) -> list[SeatRow]:
+def list_next_approvers(session: Session, payment_request: PaymentRequest) -> list[SeatRow]:
     """List who should check or approve next: the office, or else the chairs."""
-    side, step = initiatives.access(session, row.initiative).owner_side, domain.NEXT_STEP[row.state]
-    writers = _writers(session, row) if step is domain.RequestEvent.APPROVE else frozenset()
+    owner_side_ids, step = (
+        initiatives.load_access(session, payment_request.initiative).owner_side,
+        domain.NEXT_STEP[payment_request.state],
+    )
+    writers = (
+        _get_writer_ids(session, payment_request)
+        if step is domain.RequestEvent.APPROVE
+        else frozenset()
+    )
 
-    def able(person_id: int) -> bool:
-        facts = Hands(person_id, side, writers, row.checked_by_id)
-        return not domain.REQUEST_MACHINE.blocking_reasons(row.state, step, facts)
+    def can_take_step(person_id: int) -> bool:
+        facts = RequestParticipants(
+            person_id, owner_side_ids, writers, payment_request.checked_by_id
+        )
+        return not domain.REQUEST_MACHINE.blocking_reasons(payment_request.state, step, facts)
 
-    return _asked(session, able)
+    return _list_eligible_approvers(session, can_take_step)
 
 
-def second_persons(session: Session, row: Payment) -> list[SeatRow]:
+def list_void_confirmers(session: Session, payment: Payment) -> list[SeatRow]:
     """List who can be the second person to confirm voiding a payment."""
-    side = initiatives.access(session, row.initiative).owner_side
-    return _asked(session, lambda person_id: person_id not in {*side, row.doubted_by_id})
+    owner_side_ids = initiatives.load_access(session, payment.initiative).owner_side
+    return _list_eligible_approvers(
+        session, lambda person_id: person_id not in {*owner_side_ids, payment.doubted_by_id}
+    )
 
 
-def _asked(session: Session, able: Callable[[int], bool]) -> list[SeatRow]:
-    present = {row.person_id for row in list_approvers(session) if row.is_established}
+def _list_eligible_approvers(session: Session, is_eligible: Callable[[int], bool]) -> list[SeatRow]:
+    confirmed_ids = {row.person_id for row in list_approvers(session) if row.is_established}
 
-    def of(seats: list[SeatRow]) -> list[SeatRow]:
-        each = {one.person_id: one for one in seats}
-        return [seat for person, seat in each.items() if person in present and able(person)]
+    def filter_seats(seats: list[SeatRow]) -> list[SeatRow]:
+        seat_by_person = {candidate.person_id: candidate for candidate in seats}
+        return [
+            seat
+            for person_id, seat in seat_by_person.items()
+            if person_id in confirmed_ids and is_eligible(person_id)
+        ]
 
-    return of(organisation.list_office_seats(session, clock.today())) or of(presidium(session))
+    return filter_seats(organisation.list_office_seats(session, clock.today())) or filter_seats(
+        list_presidium(session)
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -478,31 +566,41 @@ class Payee:
     signatory: str
 
 
-def payee(session: Session, found: Initiative, owner: str = "") -> Payee:
+def load_payee(session: Session, initiative: Initiative, owner: str = "") -> Payee:
     """Collect an owner's payment details from its applications and approved requests.
 
     ``owner`` defaults to the current one.
     """
-    owner = owner or found.owner
+    owner = owner or initiative.owner
     approved = [
-        one
-        for one in requests(session, found)
-        if one.payee == owner and one.state in {RequestState.APPROVED, RequestState.PAID}
+        payment_request
+        for payment_request in list_requests(session, initiative)
+        if payment_request.payee == owner
+        and payment_request.state in {RequestState.APPROVED, RequestState.PAID}
     ]
-    giros, names = [one.giro for one in approved], [one.signatory for one in approved]
-    number = ""
-    for grant in reversed(initiatives.grants(session, found)):
-        said = applications.answers(session, grant.application.id).get("organisation", {})
+    giros, signatories = (
+        [payment_request.giro for payment_request in approved],
+        [payment_request.signatory for payment_request in approved],
+    )
+    organisation_number = ""
+    for grant in reversed(initiatives.list_grants(session, initiative)):
+        organisation_answers = applications.get_answers(session, grant.application.id).get(
+            "organisation", {}
+        )
         if grant.application.organisation == owner:
             giros += [
-                f"{kind} {said[kind.lower()]}" for kind in domain.GIROS if said.get(kind.lower())
+                f"{kind} {organisation_answers[kind.lower()]}"
+                for kind in domain.GIROS
+                if organisation_answers.get(kind.lower())
             ]
-            names.append(grant.agreement.owner_signatory)
-            number = number or said.get("organisation_number") or ""
-    return Payee(number, tuple(giros), next(filter(None, names), ""))
+            signatories.append(grant.agreement.owner_signatory)
+            organisation_number = (
+                organisation_number or organisation_answers.get("organisation_number") or ""
+            )
+    return Payee(organisation_number, tuple(giros), next(filter(None, signatories), ""))
 
 
-def _payments(session: Session, *where: ColumnElement[bool]) -> Sequence[Payment]:
+def _list_payments_where(session: Session, *where: ColumnElement[bool]) -> Sequence[Payment]:
     return session.scalars(_select_payments(*where)).all()
 
 
@@ -520,38 +618,42 @@ def _select_payments(*where: ColumnElement[bool]) -> Select[Payment]:
     )
 
 
-def payments(session: Session, found: Initiative) -> Sequence[Payment]:
+def list_payments(session: Session, initiative: Initiative) -> Sequence[Payment]:
     """List an initiative's payments by date, including voided ones."""
-    return _payments(session, Payment.initiative_id == found.id)
+    return _list_payments_where(session, Payment.initiative_id == initiative.id)
 
 
-def paid_in(session: Session, year: int) -> Sequence[Payment]:
+def list_paid_in_year(session: Session, year: int) -> Sequence[Payment]:
     """List the payments and repayments made during a year, including voided ones."""
     during = Payment.paid_on.between(date(year, 1, 1), date(year, 12, 31))
-    return _payments(session, during)
+    return _list_payments_where(session, during)
 
 
-def paid_in_or_for(session: Session, year: int) -> Sequence[Payment]:
+def list_paid_in_or_for_year(session: Session, year: int) -> Sequence[Payment]:
     """List the payments made during a year, or at another time from that year's grants."""
     during = Payment.paid_on.between(date(year, 1, 1), date(year, 12, 31))
     of_grants = Payment.paid_on.is_not(None) & Payment.parts.any(PaymentPart.year == year)
-    return _payments(session, during | of_grants)
+    return _list_payments_where(session, during | of_grants)
 
 
-def paid_by_case(session: Session, case_id: int) -> Sequence[Payment]:
+def list_payments_for_case(session: Session, case_id: int) -> Sequence[Payment]:
     """List the non-zero payments funded by a decision in a case."""
-    own = select(PaymentPart.payment_id).join(Application).where(Application.case_id == case_id)
-    found = _payments(session, Payment.id.in_(own), Payment.struck_on.is_(None))
-    return [one for one in found if one.ore]
+    payment_ids = (
+        select(PaymentPart.payment_id).join(Application).where(Application.case_id == case_id)
+    )
+    case_payments = _list_payments_where(
+        session, Payment.id.in_(payment_ids), Payment.struck_on.is_(None)
+    )
+    return [payment for payment in case_payments if payment.ore]
 
 
-def payment_list(session: Session, number: int) -> PaymentList:
+def get_payment_list(session: Session, number: int) -> PaymentList:
     """Return a payment list by number; raises NotFound."""
     row = session.scalar(select(PaymentList).filter_by(number=number))
     return db.or_404(row)
 
 
-def payment_lists(session: Session, year: int) -> Sequence[PaymentList]:
+def list_payment_lists(session: Session, year: int) -> Sequence[PaymentList]:
     """Return the lists of a year and all that are not yet paid, the latest first."""
     unpaid = PaymentList.payments.any(Payment.paid_on.is_(None) & Payment.struck_on.is_(None))
     return session.scalars(
@@ -562,11 +664,13 @@ def payment_lists(session: Session, year: int) -> Sequence[PaymentList]:
     ).all()
 
 
-def claims(session: Session, found: Initiative | None = None) -> list[models.RepaymentClaim]:
+def list_outstanding_claims(
+    session: Session, initiative: Initiative | None = None
+) -> list[models.RepaymentClaim]:
     """List the repayment claims not yet fully repaid, for one initiative or all."""
     statement = _select_claims()
-    if found:
-        statement = statement.where(models.RepaymentClaim.initiative_id == found.id)
+    if initiative:
+        statement = statement.where(models.RepaymentClaim.initiative_id == initiative.id)
     return [claim for claim in db.execute(session, statement).scalars() if claim.outstanding]
 
 
@@ -577,39 +681,51 @@ def _select_claims() -> db.Statement:
     )
 
 
-def strikable(session: Session, found: Initiative) -> dict[tuple[str, int], models.Strikable]:
+def map_voidable_entries(
+    session: Session, initiative: Initiative
+) -> dict[tuple[str, int], models.VoidableEntry]:
     """Map (URL kind, id) to each of the office's own entries that can still be voided."""
-    entered = {PaymentKind.EARLIER, PaymentKind.REPAID}
-    signed_for = initiatives.moves_signed_until(found)
+    manual_kinds = {PaymentKind.EARLIER, PaymentKind.REPAID}
+    last_signed_day = initiatives.get_last_signed_move_day(initiative)
     changes = [
-        one for one in line_changes(session, found) if not one.target or one.made_on > signed_for
+        line_change
+        for line_change in list_line_changes(session, initiative)
+        if not line_change.target or line_change.made_on > last_signed_day
     ]
-    every: dict[tuple[str, int], models.Strikable] = {
-        **{("betalning", one.id): one for one in payments(session, found) if one.kind in entered},
-        **{("andring", one.id): one for one in changes},
-        **{("aterkrav", one.id): one for one in claims(session, found)},
+    entries: dict[tuple[str, int], models.VoidableEntry] = {
+        **{
+            ("betalning", payment.id): payment
+            for payment in list_payments(session, initiative)
+            if payment.kind in manual_kinds
+        },
+        **{("andring", line_change.id): line_change for line_change in changes},
+        **{("aterkrav", claim.id): claim for claim in list_outstanding_claims(session, initiative)},
     }
-    return {name: one for name, one in every.items() if not one.struck_on}
+    return {key: entry for key, entry in entries.items() if not entry.struck_on}
 
 
-def own_giro(session: Session) -> str:
+def get_association_giro(session: Session) -> str:
     """Return the account that the association named in its latest claim."""
     latest = select(models.RepaymentClaim.giro).order_by(models.RepaymentClaim.id.desc()).limit(1)
     return session.scalar(latest.where(models.RepaymentClaim.giro != "")) or ""
 
 
-def unsettled(session: Session) -> dict[Initiative, int]:
+def map_unsettled_initiatives(session: Session) -> dict[Initiative, int]:
     """Map each initiative that awaits settlement to its final report's version id."""
-    return {found: version for found, version, settled in ending(session) if not settled}
+    return {
+        initiative: version
+        for initiative, version, settled in list_ending_initiatives(session)
+        if not settled
+    }
 
 
-def ending(session: Session) -> list[tuple[Initiative, int, bool]]:
+def list_ending_initiatives(session: Session) -> list[tuple[Initiative, int, bool]]:
     """List initiatives with an accepted final report that await settlement or closing.
 
     Each comes with that report's version id, and whether it is settled.
     """
     rows = db.execute(session, _select_ending())
-    return [(found, version, bool(done)) for found, version, done in rows]
+    return [(initiative, version, bool(is_settled)) for initiative, version, is_settled in rows]
 
 
 @db.prepared
@@ -625,13 +741,13 @@ def _select_ending() -> db.Statement:
             ProgressReport.ends_on >= Initiative.ends_on,  # or it has been extended since
             ReportVersion.accepted_at.is_not(None),
             ~exists().where(later.report_id == ProgressReport.id, later.id > ReportVersion.id),
-            ~settled | Initiative.state.not_in(sorted(OVER)),
+            ~settled | Initiative.state.not_in(sorted(FINISHED_STATES)),
         )
         .order_by(ReportVersion.id)
     )
 
 
-def years(session: Session) -> list[int]:
+def list_payment_years(session: Session) -> list[int]:
     """Return this year and those with something granted or paid, the latest first."""
     days = (clock.today(), *session.scalars(select(Payment.paid_on).distinct()))
     granted = ruling_queries.select_granted_years().distinct()

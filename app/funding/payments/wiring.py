@@ -18,11 +18,11 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     for part in (requesting, accounts, paying):
         app.register_blueprint(part.pages)
-    agreement_signed.subscribe(adjusting.follow_agreement)
+    agreement_signed.subscribe(adjusting.on_agreement_signed)
     awaited.subscribe(notifications.list_awaited)
-    tasks.subscribe(routes.tasks)
-    initiative_panels.subscribe(routes.initiative_panel)
-    case_panels.subscribe(routes.case_panel)
+    tasks.subscribe(routes.list_payment_tasks)
+    initiative_panels.subscribe(routes.build_money_panel)
+    case_panels.subscribe(routes.build_payments_panel)
     menu.add_item(
         app,
         "Ekonomi",

@@ -26,7 +26,7 @@ class OpinionFacts:
     by_office: bool
 
 
-def _entered_by_office(facts: OpinionFacts | None) -> str | None:
+def _guard_entered_by_office(facts: OpinionFacts | None) -> str | None:
     return None if facts and facts.by_office else "opinion.not_by_office"
 
 
@@ -36,9 +36,11 @@ OPINION_MACHINE: StateMachine[OpinionState, OpinionEvent, OpinionFacts | None] =
     [
         Transition(OpinionState.OPEN, OpinionEvent.SEND, OpinionState.SENT),
         Transition(OpinionState.OPEN, OpinionEvent.RECUSE, OpinionState.RECUSED),
-        Transition(OpinionState.SENT, OpinionEvent.UNDO, OpinionState.OPEN, (_entered_by_office,)),
         Transition(
-            OpinionState.RECUSED, OpinionEvent.UNDO, OpinionState.OPEN, (_entered_by_office,)
+            OpinionState.SENT, OpinionEvent.UNDO, OpinionState.OPEN, (_guard_entered_by_office,)
+        ),
+        Transition(
+            OpinionState.RECUSED, OpinionEvent.UNDO, OpinionState.OPEN, (_guard_entered_by_office,)
         ),
     ],
 )
@@ -139,7 +141,9 @@ class LinkHolder:
     name: str
 
 
-def check_stance(stance: Stance | None, ore: int | None, text: str, applied_ore: int) -> int | None:
+def validate_stance(
+    stance: Stance | None, ore: int | None, text: str, applied_ore: int
+) -> int | None:
     """Validate a stance and return its öre; only a partial grant has an amount (PART).
 
     Raises:
@@ -158,7 +162,7 @@ def check_stance(stance: Stance | None, ore: int | None, text: str, applied_ore:
     return ore if stance is Stance.GRANT_IN_PART else None
 
 
-def check_due(
+def validate_due_date(
     due_on: date | None, meets_on: date | None, *, today: date, meeting_only: bool = False
 ) -> None:
     """Refuse a due date for opinions that is past, or after the group's meeting.
@@ -176,7 +180,7 @@ def check_due(
         raise DomainError("preparation.due_after_meeting", field="due_on", day=meets_on.isoformat())
 
 
-def sees_opinions(
+def can_see_opinions(
     *, unbound: bool, own: Sequence[OpinionState], others_open: bool, decided: bool = False
 ) -> bool:
     """Return whether a person may see the organisations' opinions (rule PREP).
@@ -196,10 +200,14 @@ def sees_opinions(
 
 
 _WORD = re.compile(r"\w+")
-_GENERIC = frozenset({"kommun", "region", "kommunen", "regionen", "förbundet", "organisation"})
-_LEGAL = frozenset({"ab", "aktiebolag", "ekonomisk", "förening", "stiftelsen", "stiftelse"})
-_SHORT = 6  # letters; one short word alone says too little
-_EVERYBODYS = frozenset(
+_GENERIC_WORDS = frozenset(
+    {"kommun", "region", "kommunen", "regionen", "förbundet", "organisation"}
+)
+_LEGAL_FORM_WORDS = frozenset(
+    {"ab", "aktiebolag", "ekonomisk", "förening", "stiftelsen", "stiftelse"}
+)
+_MIN_DISTINCTIVE_LENGTH = 6  # letters; one short word alone says too little
+_PUBLIC_EMAIL_DOMAINS = frozenset(
     {
         "gmail.com", "hotmail.com", "outlook.com", "live.se", "live.com", "icloud.com",
         "yahoo.com", "yahoo.se", "telia.com", "bredband.net", "hotmail.se", "outlook.se",
@@ -217,7 +225,7 @@ class Contact:
 
 
 @dataclass(frozen=True, slots=True)
-class Involved:
+class InvolvedParties:
     """The people, (role, organisation) pairs and e-mail domains in an application."""
 
     contacts: tuple[Contact, ...] = ()
@@ -226,7 +234,7 @@ class Involved:
 
 
 @dataclass(frozen=True, slots=True)
-class Sitting:
+class SeatHolder:
     """A person who prepares or decides; ``members`` are the organisations they represent."""
 
     name: str
@@ -235,7 +243,7 @@ class Sitting:
     members: tuple[str, ...] = ()
 
 
-def involved(answers: Mapping[str, Mapping[str, Any]]) -> Involved:
+def extract_involved_parties(answers: Mapping[str, Mapping[str, Any]]) -> InvolvedParties:
     """Extract the people and organisations that an application names (rule K12, rule K13)."""
     organisation = answers.get("organisation", {})
     contacts = tuple(
@@ -247,68 +255,79 @@ def involved(answers: Mapping[str, Mapping[str, Any]]) -> Involved:
         for row in answers.get("contacts", {}).get("people") or ()
     )
     owner = answers.get("parties", {}).get("owner") or ""
-    financiers = [one.financier for one in budget.budget_of(answers.get("budget")).financing]
-    named = [("sökande", organisation.get("name") or ""), ("insatsägare", owner)]
-    named += [("medfinansiär", name) for name in financiers]
-    addresses = [organisation.get("email") or "", *(contact.email for contact in contacts)]
-    return Involved(
+    financiers = [
+        contribution.financier
+        for contribution in budget.read_budget(answers.get("budget")).financing
+    ]
+    organisations = [("sökande", organisation.get("name") or ""), ("insatsägare", owner)]
+    organisations += [("medfinansiär", name) for name in financiers]
+    emails = [organisation.get("email") or "", *(contact.email for contact in contacts)]
+    return InvolvedParties(
         contacts,
-        tuple((what, name) for what, name in dict.fromkeys(named) if name),
-        frozenset(filter(None, map(_domain, addresses))),
+        tuple((role, name) for role, name in dict.fromkeys(organisations) if name),
+        frozenset(filter(None, map(_get_organisation_domain, emails))),
     )
 
 
-def reasons(person: Sitting, about: Involved) -> tuple[str, ...]:
+def list_recusal_reasons(person: SeatHolder, parties: InvolvedParties) -> tuple[str, ...]:
     """List, in Swedish, what suggests that a person is recused; only a hint (K12, K13)."""
-    members = (
+    member_findings = (
         f"företräder en medlem som berörs: {reason}"
         for member in person.members
-        for reason in member_reasons(member, about)
+        for reason in list_member_recusal_reasons(member, parties)
     )
-    return tuple(dict.fromkeys([*_named(person, about), *_works(person, about), *members]))
+    return tuple(
+        dict.fromkeys(
+            [
+                *_iter_contact_matches(person, parties),
+                *_iter_employer_matches(person, parties),
+                *member_findings,
+            ]
+        )
+    )
 
 
-def member_reasons(member: str, about: Involved) -> tuple[str, ...]:
+def list_member_recusal_reasons(member: str, parties: InvolvedParties) -> tuple[str, ...]:
     """Return in Swedish why a member organisation itself may be recused (rules K12, K13)."""
     return tuple(
-        f"{member} är {what}"
-        for what, name in about.organisations
-        if same_organisation(member, name)
+        f"{member} är {role}"
+        for role, name in parties.organisations
+        if is_same_organisation(member, name)
     )
 
 
-def _named(person: Sitting, about: Involved) -> Iterator[str]:
-    for contact in about.contacts:
+def _iter_contact_matches(person: SeatHolder, parties: InvolvedParties) -> Iterator[str]:
+    for contact in parties.contacts:
         same_mail = bool(person.email) and person.email.casefold() == contact.email.casefold()
-        if same_mail or _plain(person.name) == _plain(contact.name):
+        if same_mail or _split_name_words(person.name) == _split_name_words(contact.name):
             yield f"står i ansökan som {contact.task}"
 
 
-def _works(person: Sitting, about: Involved) -> Iterator[str]:
-    for what, name in about.organisations:
-        if same_organisation(person.organisation, name):
-            yield f"arbetar hos {name}, som är {what}"
-    if _domain(person.email) in about.domains:
+def _iter_employer_matches(person: SeatHolder, parties: InvolvedParties) -> Iterator[str]:
+    for role, name in parties.organisations:
+        if is_same_organisation(person.organisation, name):
+            yield f"arbetar hos {name}, som är {role}"
+    if _get_organisation_domain(person.email) in parties.domains:
         yield "har e-postadress hos samma organisation som sökandens kontaktpersoner"
 
 
-def _domain(email: str) -> str:
+def _get_organisation_domain(email: str) -> str:
     domain = email.rpartition("@")[2].casefold() if "@" in email else ""
-    return "" if domain in _EVERYBODYS else domain
+    return "" if domain in _PUBLIC_EMAIL_DOMAINS else domain
 
 
-def _plain(name: str) -> tuple[str, ...]:
-    return tuple(word for word in _WORD.findall(name.casefold()) if word not in _LEGAL)
+def _split_name_words(name: str) -> tuple[str, ...]:
+    return tuple(word for word in _WORD.findall(name.casefold()) if word not in _LEGAL_FORM_WORDS)
 
 
-def same_organisation(one: str, other: str) -> bool:
+def is_same_organisation(name: str, other_name: str) -> bool:
     """Return whether two names mean one organisation: equal, or one contains the other."""
-    short, long = sorted((_plain(one), _plain(other)), key=len)
-    if not short or (len(short) == 1 and not _distinctive(short[0])):
+    short, long = sorted((_split_name_words(name), _split_name_words(other_name)), key=len)
+    if not short or (len(short) == 1 and not _is_distinctive(short[0])):
         return False
     starts = range(len(long) - len(short) + 1)
-    return any(long[at : at + len(short)] == short for at in starts)
+    return any(long[start : start + len(short)] == short for start in starts)
 
 
-def _distinctive(word: str) -> bool:
-    return len(word) >= _SHORT and word not in _GENERIC
+def _is_distinctive(word: str) -> bool:
+    return len(word) >= _MIN_DISTINCTIVE_LENGTH and word not in _GENERIC_WORDS

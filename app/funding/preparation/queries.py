@@ -33,56 +33,60 @@ from app.kernel.database import db
 BRIEF = "beredningsunderlag"
 
 
-def standing(session: Session, application_id: int) -> Preparation | None:
+def find_latest_round(session: Session, application_id: int) -> Preparation | None:
     """Return the latest round of an application, or None before the first."""
-    return next(iter(rounds(session, application_id)), None)
+    return next(iter(list_rounds(session, application_id)), None)
 
 
-def rounds(session: Session, application_id: int) -> tuple[Preparation, ...]:
+def list_rounds(session: Session, application_id: int) -> tuple[Preparation, ...]:
     """Return every round of an application, the latest first."""
-    return _rounds(session, Preparation.application_id == application_id)[::-1]
+    return _list_rounds_where(session, Preparation.application_id == application_id)[::-1]
 
 
-def treated(session: Session, meeting_id: int) -> tuple[Preparation, ...]:
+def list_meeting_rounds(session: Session, meeting_id: int) -> tuple[Preparation, ...]:
     """List the rounds on a group meeting's agenda, oldest first."""
-    return _rounds(session, Preparation.meeting_id == meeting_id)
+    return _list_rounds_where(session, Preparation.meeting_id == meeting_id)
 
 
-_GOES_ON = Preparation.closed_at.is_(None) & (Application.state == ApplicationState.IN_PREPARATION)
+_IS_OPEN_ROUND = Preparation.closed_at.is_(None) & (
+    Application.state == ApplicationState.IN_PREPARATION
+)
 
 
-def open_rounds(session: Session) -> tuple[Preparation, ...]:
+def list_open_rounds(session: Session) -> tuple[Preparation, ...]:
     """List the rounds that are now open, oldest first."""
     return tuple(db.execute(session, _select_open_rounds()).scalars())
 
 
 @db.prepared
 def _select_open_rounds() -> db.Statement:
-    return _select_rounds(_GOES_ON)
+    return _select_rounds(_IS_OPEN_ROUND)
 
 
-def addable(session: Session, meeting: GroupMeeting) -> list[Preparation]:
+def list_addable_rounds(session: Session, meeting: GroupMeeting) -> list[Preparation]:
     """List the group's open rounds that are not in this meeting."""
-    own = _rounds(session, _GOES_ON, Preparation.body_id == meeting.body_id)
-    return [one for one in own if one.meeting_id != meeting.id]
+    group_rounds = _list_rounds_where(
+        session, _IS_OPEN_ROUND, Preparation.body_id == meeting.body_id
+    )
+    return [round_ for round_ in group_rounds if round_.meeting_id != meeting.id]
 
 
-def _rounds(session: Session, *where: ColumnElement[bool]) -> tuple[Preparation, ...]:
+def _list_rounds_where(session: Session, *where: ColumnElement[bool]) -> tuple[Preparation, ...]:
     return tuple(session.scalars(_select_rounds(*where)))
 
 
 def _select_rounds(*where: ColumnElement[bool]) -> Select[Preparation]:
-    whole = (
+    eager_loads = (
         contains_eager(Preparation.application).joinedload(Application.case),
         joinedload(Preparation.body),
         joinedload(Preparation.meeting),
         selectinload(Preparation.opinions).joinedload(Opinion.member_organisation),
     )
-    statement = select(Preparation).join(Application).where(*where).options(*whole)
+    statement = select(Preparation).join(Application).where(*where).options(*eager_loads)
     return statement.order_by(Preparation.id)
 
 
-def open_preparation(session: Session, application_id: int) -> Preparation | None:
+def find_open_round_for_update(session: Session, application_id: int) -> Preparation | None:
     """Return the application's open round, locked until commit, or None."""
     return session.scalar(
         select(Preparation)
@@ -91,7 +95,7 @@ def open_preparation(session: Session, application_id: int) -> Preparation | Non
     )
 
 
-def last_preparation(session: Session, application_id: int) -> Preparation | None:
+def find_latest_round_for_update(session: Session, application_id: int) -> Preparation | None:
     """Return the latest round, locked until the commit, or None."""
     return session.scalar(
         select(Preparation)
@@ -102,12 +106,12 @@ def last_preparation(session: Session, application_id: int) -> Preparation | Non
     )
 
 
-def preparation(session: Session, preparation_id: int) -> Preparation:
+def get_round(session: Session, preparation_id: int) -> Preparation:
     """Return one round; raises NotFound."""
     return db.or_404(session.get(Preparation, preparation_id))
 
 
-def opinion(session: Session, opinion_id: int) -> Opinion:
+def get_opinion(session: Session, opinion_id: int) -> Opinion:
     """Return one opinion; raises NotFound."""
     return db.or_404(session.get(Opinion, opinion_id))
 
@@ -118,7 +122,7 @@ def find_link(session: Session, token_hash: str) -> OpinionLink | None:
         select(OpinionLink)
         .join(Preparation, Preparation.id == OpinionLink.preparation_id)
         .join(Application, Application.id == Preparation.application_id)
-        .where(OpinionLink.token_hash == token_hash, _GOES_ON)
+        .where(OpinionLink.token_hash == token_hash, _IS_OPEN_ROUND)
     )
 
 
@@ -132,12 +136,12 @@ _HAS_MARK = (Case.confidentiality_provision != "") | (Record.confidentiality_pro
 
 def is_confidential(session: Session, application: Application) -> bool:
     """Return whether its case, a record in it, or an application it extends is secret (O3)."""
-    marked = (
+    query = (
         select(Case.id)
         .outerjoin(Record, Record.case_id == Case.id)
         .where(Case.id == application.case_id, _HAS_MARK)
     )
-    if session.scalar(marked.limit(1)) is not None:
+    if session.scalar(query.limit(1)) is not None:
         return True
     return application.extends is not None and is_confidential(session, application.extends)
 
@@ -201,7 +205,7 @@ def list_marked_reports(session: Session, checksums: Collection[str]) -> set[str
     return {sha256 for sha256, report in rows if list_report_provisions(session, report)}
 
 
-def _of_day(day: date) -> ColumnElement[bool]:
+def _seat_valid_on(day: date) -> ColumnElement[bool]:
     return and_(Seat.valid_from <= day, or_(Seat.valid_to.is_(None), Seat.valid_to >= day))
 
 
@@ -216,9 +220,11 @@ def list_unassigned(session: Session) -> Sequence[Application]:
     return session.scalars(registered.order_by(Application.id)).all()
 
 
-def seated_members(session: Session, *, body_id: int, day: date) -> Sequence[MemberOrganisation]:
+def list_seated_members(
+    session: Session, *, body_id: int, day: date
+) -> Sequence[MemberOrganisation]:
     """Return the member organisations that have a seat in a body on a day, in their own order."""
-    seated = select(Seat.member_organisation_id).where(Seat.body_id == body_id, _of_day(day))
+    seated = select(Seat.member_organisation_id).where(Seat.body_id == body_id, _seat_valid_on(day))
     return session.scalars(
         select(MemberOrganisation)
         .where(MemberOrganisation.id.in_(seated))
@@ -226,28 +232,30 @@ def seated_members(session: Session, *, body_id: int, day: date) -> Sequence[Mem
     ).all()
 
 
-def spoken_for(session: Session, person_id: int, day: date) -> dict[int, frozenset[int]]:
+def map_represented_members(
+    session: Session, person_id: int, day: date
+) -> dict[int, frozenset[int]]:
     """Map each body id to the member ids that a person represents there on a date."""
-    found: dict[int, set[int]] = defaultdict(set)
+    member_ids_by_body: dict[int, set[int]] = defaultdict(set)
     rows = session.execute(
         select(Seat.body_id, Seat.member_organisation_id).where(
-            Seat.person_id == person_id, _of_day(day)
+            Seat.person_id == person_id, _seat_valid_on(day)
         )
     )
     for body_id, member_id in rows:
         if body_id is not None and member_id is not None:
-            found[body_id].add(member_id)
-    return {body_id: frozenset(members) for body_id, members in found.items()}
+            member_ids_by_body[body_id].add(member_id)
+    return {body_id: frozenset(members) for body_id, members in member_ids_by_body.items()}
 
 
-def own_opinions(session: Session, found: Preparation, person_id: int) -> list[Opinion]:
+def list_own_opinions(session: Session, round_: Preparation, person_id: int) -> list[Opinion]:
     """List a round's opinions for the organisations that a person represents today."""
-    members = spoken_for(session, person_id, clock.today()).get(found.body_id, ())
-    return [one for one in found.opinions if one.member_organisation_id in members]
+    member_ids = map_represented_members(session, person_id, clock.today()).get(round_.body_id, ())
+    return [opinion for opinion in round_.opinions if opinion.member_organisation_id in member_ids]
 
 
 @dataclass(frozen=True, slots=True)
-class AskedRow:
+class RequestedOpinionRow:
     """An opinion that a person may write, with the list's details of its application."""
 
     application_id: int
@@ -273,15 +281,17 @@ class AskedRow:
         return self.open and self.state is OpinionState.OPEN
 
 
-def asked_of(session: Session, person_id: int, day: date) -> list[AskedRow]:
+def list_requested_opinions(
+    session: Session, person_id: int, day: date
+) -> list[RequestedOpinionRow]:
     """Return the opinions that a person may write or has a part in, the latest rounds first."""
-    seats = spoken_for(session, person_id, day)
-    if not seats:
+    member_ids_by_body = map_represented_members(session, person_id, day)
+    if not member_ids_by_body:
         return []
-    mine = or_(
+    is_own_opinion = or_(
         *(
             and_(Preparation.body_id == body_id, Opinion.member_organisation_id.in_(members))
-            for body_id, members in sorted(seats.items())
+            for body_id, members in sorted(member_ids_by_body.items())
         )
     )
 
@@ -297,20 +307,20 @@ def asked_of(session: Session, person_id: int, day: date) -> list[AskedRow]:
             Opinion.sent_at,
             Preparation.due_on,
             GroupMeeting.held_on.label("meets_on"),
-            _GOES_ON.label("open"),
+            _IS_OPEN_ROUND.label("open"),
         )
         .join(Preparation, Preparation.application_id == Application.id)
         .join(Opinion, Opinion.preparation_id == Preparation.id)
         .join(MemberOrganisation, MemberOrganisation.id == Opinion.member_organisation_id)
         .join(Body, Body.id == Preparation.body_id)
         .outerjoin(GroupMeeting, GroupMeeting.id == Preparation.meeting_id)
-        .where(mine, ~Preparation.meeting_only | (Opinion.state != OpinionState.OPEN))
+        .where(is_own_opinion, ~Preparation.meeting_only | (Opinion.state != OpinionState.OPEN))
         .order_by(Preparation.id.desc(), Opinion.position, Opinion.id)
     )
-    return db.fetch_all(session, AskedRow, statement)
+    return db.fetch_all(session, RequestedOpinionRow, statement)
 
 
-def applied_years(session: Session, application_id: int) -> list[tuple[int, int]]:
+def list_applied_years(session: Session, application_id: int) -> list[tuple[int, int]]:
     """Return what is applied for as (year, öre), the first year first."""
     rows = session.execute(
         select(AppliedYear.year, AppliedYear.ore)
@@ -320,13 +330,13 @@ def applied_years(session: Session, application_id: int) -> list[tuple[int, int]
     return [(year, ore) for year, ore in rows]
 
 
-def employers(session: Session, person_ids: Collection[int]) -> dict[int, str]:
+def map_employers(session: Session, person_ids: Collection[int]) -> dict[int, str]:
     """Return where people work, by person id."""
     rows = session.execute(select(Person.id, Person.organisation).where(Person.id.in_(person_ids)))
     return dict(rows.all())
 
 
-def stored_brief(session: Session, case_id: int) -> FileVersion | None:
+def find_stored_brief(session: Session, case_id: int) -> FileVersion | None:
     """Return the latest brief to the board that is registered in a case, or None."""
     return session.scalar(
         select(FileVersion)
@@ -340,45 +350,45 @@ def stored_brief(session: Session, case_id: int) -> FileVersion | None:
     )
 
 
-def group_meetings(
+def list_group_meetings(
     session: Session, body_ids: Collection[int] | None = None
 ) -> Sequence[GroupMeeting]:
     """Return the groups' meetings, the latest first; of some bodies when they are given."""
-    statement = _meetings().order_by(GroupMeeting.held_on.desc(), GroupMeeting.id.desc())
+    statement = _select_meetings().order_by(GroupMeeting.held_on.desc(), GroupMeeting.id.desc())
     if body_ids is not None:
         statement = statement.where(GroupMeeting.body_id.in_(body_ids))
     return session.scalars(statement).all()
 
 
-def _meetings() -> Select[GroupMeeting]:
+def _select_meetings() -> Select[GroupMeeting]:
     return select(GroupMeeting).options(
         joinedload(GroupMeeting.body), joinedload(GroupMeeting.file_version)
     )
 
 
-def matters_by_meeting(session: Session) -> dict[int, int]:
+def count_matters_by_meeting(session: Session) -> dict[int, int]:
     """Return how many matters each group meeting has treated, by meeting id."""
     rows = session.execute(
         select(Preparation.meeting_id, func.count())
         .where(Preparation.meeting_id.is_not(None))
         .group_by(Preparation.meeting_id)
     )
-    return {meeting_id: number for meeting_id, number in rows if meeting_id is not None}
+    return {meeting_id: count for meeting_id, count in rows if meeting_id is not None}
 
 
-def group_meeting(session: Session, meeting_id: int) -> GroupMeeting:
+def get_group_meeting(session: Session, meeting_id: int) -> GroupMeeting:
     """Return one group meeting with its body; raises NotFound."""
-    return db.or_404(session.scalar(_meetings().where(GroupMeeting.id == meeting_id)))
+    return db.or_404(session.scalar(_select_meetings().where(GroupMeeting.id == meeting_id)))
 
 
-def group_meeting_of(session: Session, *, body_id: int, held_on: date) -> GroupMeeting | None:
+def find_group_meeting_on(session: Session, *, body_id: int, held_on: date) -> GroupMeeting | None:
     """Return a group's meeting of a day, or None."""
     return session.scalar(
         select(GroupMeeting).where(GroupMeeting.body_id == body_id, GroupMeeting.held_on == held_on)
     )
 
 
-def cases_with(session: Session, document_id: int) -> list[int]:
+def list_case_ids_with_document(session: Session, document_id: int) -> list[int]:
     """Return the ids of the cases in which a version of a document is registered."""
     rows = session.scalars(
         select(Record.case_id)
@@ -400,9 +410,9 @@ class ReadyRow:
     proposed: bool
 
 
-def ready(session: Session) -> list[ReadyRow]:
+def list_ready_for_board(session: Session) -> list[ReadyRow]:
     """Return the applications whose preparation is done and that are on no agenda, oldest first."""
-    ended = (
+    ended_rounds = (
         select(func.count())
         .where(
             ApplicationDecision.application_id == Application.id,
@@ -418,7 +428,7 @@ def ready(session: Session) -> list[ReadyRow]:
     proposed = exists().where(
         proposal.application_id == Application.id,
         proposal.stage == Stage.PROPOSAL,
-        proposal.round == ended + 1,
+        proposal.round == ended_rounds + 1,
     )
     has_position = Application.id.in_(
         select(Preparation.application_id).where(
@@ -435,7 +445,9 @@ def ready(session: Session) -> list[ReadyRow]:
         .order_by(Application.id)
     )
     return [
-        ReadyRow(row.case_id, f"Ansökan om {changes.about_words(row.topic)}, {row.name}", row.made)
+        ReadyRow(
+            row.case_id, f"Ansökan om {changes.get_subject_word(row.topic)}, {row.name}", row.made
+        )
         for row in rows
         if row.case_id is not None
     ]

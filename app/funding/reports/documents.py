@@ -10,13 +10,18 @@ from app.association.organisation.domain import Letterhead, build_letterhead
 from app.documents.word import parse_prose
 from app.funding.figures import domain
 from app.funding.figures.domain import BreakdownChoice, FigureCount, Listing, Measure
-from app.funding.figures.domain.goals import VERDICT_WORDS, GoalVerdict, JudgedGoal, summary
-from app.funding.figures.domain.showing import HIDDEN, number
+from app.funding.figures.domain.display import HIDDEN, format_count
+from app.funding.figures.domain.goals import (
+    VERDICT_WORDS,
+    GoalVerdict,
+    JudgedGoal,
+    describe_goals_reached,
+)
 from app.funding.ledger.domain import Ledger
 from app.funding.ledger.domain import Measure as MoneyMeasure
-from app.funding.ledger.queries import activity_of
+from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports.domain.results import COLUMNS, NOT_PERSONS, Counted
-from app.funding.reports.domain.sheet import Sheet, remarks
+from app.funding.reports.domain.sheet import Sheet, list_report_warnings
 from app.funding.reports.queries import InitiativeYear, Schedule, Situation
 from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
@@ -48,12 +53,12 @@ PARTICIPANTS = {field: COLUMNS[name] for field, name in _FIELDS.items()}
 _LONGEST_NAME = 80
 
 
-def filename(title: str, suffix: str = "docx") -> str:
+def build_filename(title: str, suffix: str = "docx") -> str:
     """Build a file name from a title's slug."""
     return f"{unique_slugs([title])[0][:_LONGEST_NAME]}.{suffix}"
 
 
-def report_context(
+def build_report_context(
     sheet: Sheet,
     initiative: Initiative,
     association: Letterhead,
@@ -64,16 +69,18 @@ def report_context(
 ) -> Context:
     """Build the INSATSRAPPORT template data for a progress or final report."""
     period = sheet.period
-    parts = [_participants("Deltagare under perioden", sheet, sheet.rows, sheet.counts)]
+    parts = [_build_participants_part("Deltagare under perioden", sheet, sheet.rows, sheet.counts)]
     if period.final and sheet.earlier:
-        every = [*sheet.before, *sheet.counts]
+        all_counts = [*sheet.before, *sheet.counts]
         flow = {
-            measure.value: [domain.total(every, measure, gender=one) for one in domain.GENDERS]
+            measure.value: [
+                domain.sum_figures(all_counts, measure, gender=gender) for gender in domain.GENDERS
+            ]
             for measure in (Measure.CARRIED, Measure.NEW, Measure.ENDED)
-        } | {"ongoing": [domain.ongoing(every, one) for one in domain.GENDERS]}
-        when = f"sedan {sheet.since}" if sheet.since else "under hela tiden"
-        parts.append(_participants(f"Deltagare {when}", sheet, flow, every))
-    whole = f" och för hela insatsen sedan den {format_day(initiative.starts_on)}"
+        } | {"ongoing": [domain.count_ongoing(all_counts, gender) for gender in domain.GENDERS]}
+        period_text = f"sedan {sheet.since}" if sheet.since else "under hela tiden"
+        parts.append(_build_participants_part(f"Deltagare {period_text}", sheet, flow, all_counts))
+    since_start_text = f" och för hela insatsen sedan den {format_day(initiative.starts_on)}"
     return {
         "forbund": build_letterhead(association),
         "dokumenttyp": period.name,
@@ -82,53 +89,58 @@ def report_context(
         "dnr": initiative.case.number,
         "rubrik": f"{period.title}: {initiative.name}",
         "huvudman": initiative.owner,
-        "period": period.span + (whole if period.final and period.number > 1 else ""),
-        "att_notera": remarks(sheet, today),
+        "period": period.span + (since_start_text if period.final and period.number > 1 else ""),
+        "att_notera": list_report_warnings(sheet, today),
         "lamnad_av": by,
         "rattelse": f"Version {serial}. {sheet.text('reason')}" if serial > 1 else "",
-        "deltagare": [one for one in parts if one["flode"] or one["antal"]],
-        "mal": [goal_row(sheet.outcome(key)) for key in sheet.goals],
-        **_money(sheet),
+        "deltagare": [part for part in parts if part["flode"] or part["antal"]],
+        "mal": [build_goal_row(sheet.outcome(key)) for key in sheet.goals],
+        **_build_money_context(sheet),
         "texter": [
-            {"rubrik": one.label, "text": parse_prose(sheet.text(name), pasted=True)}
-            for name, one in sheet.texts.items()
+            {"rubrik": question.label, "text": parse_prose(sheet.text(name), pasted=True)}
+            for name, question in sheet.texts.items()
             if sheet.text(name)
         ],
     }
 
 
-def _by_gender(label: str, row: Sequence[int]) -> Context:
-    values = map(number, (*row, sum(row)))
+def _build_gender_row(label: str, row: Sequence[int]) -> Context:
+    values = map(format_count, (*row, sum(row)))
     return {"rad": label, **dict(zip(("kvinnor", "man", "annat", "alla"), values, strict=True))}
 
 
-def _participants(
+def _build_participants_part(
     heading: str, sheet: Sheet, flow: Mapping[str, Sequence[int]], counts: Sequence[FigureCount]
 ) -> Context:
     reasons = {
-        one.name: [
-            domain.total(counts, Measure.ENDED, gender=g, among={one.key}) for g in domain.GENDERS
+        choice.name: [
+            domain.sum_figures(counts, Measure.ENDED, gender=gender, breakdowns={choice.key})
+            for gender in domain.GENDERS
         ]
-        for one in sheet.choices
-        if one.listing is Listing.REASON
+        for choice in sheet.choices
+        if choice.listing is Listing.REASON
     }
-    alone = Measure.VOLUME if sheet.individual else Measure.ATTENDED
-    counted = domain.total(counts, alone)
-    followed = sheet.individual and (not counted or any(any(flow[name]) for name in _FLOW))
+    headcount_measure = Measure.VOLUME if sheet.individual else Measure.ATTENDED
+    headcount = domain.sum_figures(counts, headcount_measure)
+    has_flow = sheet.individual and (not headcount or any(any(flow[name]) for name in _FLOW))
     return {
         "rubrik": heading,
-        "flode": [_by_gender(label, flow[name]) for name, label in _FLOW.items() if followed],
-        "antal": f"{domain.MEASURE_WORDS[alone]}: {number(counted)}." if counted else "",
-        "orsaker": [_by_gender(label, row) for label, row in reasons.items() if any(row)],
+        "flode": [
+            _build_gender_row(label, flow[name]) for name, label in _FLOW.items() if has_flow
+        ],
+        "antal": f"{domain.MEASURE_WORDS[headcount_measure]}: {format_count(headcount)}."
+        if headcount
+        else "",
+        "orsaker": [_build_gender_row(label, row) for label, row in reasons.items() if any(row)],
         "remittenter": [
-            {"rad": one.name, "alla": number(referred)}
-            for one in sheet.choices
-            if (referred := domain.total(counts, Measure.REFERRED, among={one.key}))
+            {"rad": choice.name, "alla": format_count(referred)}
+            for choice in sheet.choices
+            if (referred := domain.sum_figures(counts, Measure.REFERRED, breakdowns={choice.key}))
         ],
     }
 
 
-def goal_row(goal: JudgedGoal) -> Context:
+def build_goal_row(goal: JudgedGoal) -> Context:
     """Format a goal as a template row."""
     return {
         "mal": goal.text,
@@ -139,93 +151,104 @@ def goal_row(goal: JudgedGoal) -> Context:
     }
 
 
-def _money(sheet: Sheet) -> Context:
-    def row(label: str, granted: int, used: int) -> Context:
+def _build_money_context(sheet: Sheet) -> Context:
+    def build_row(label: str, granted: int, used: int) -> Context:
         amounts = {"beviljat": granted, "anvant": used, "kvar": granted - used}
         return {"rad": label, **{name: format_kronor(ore) for name, ore in amounts.items()}}
 
-    granted = sum(one.ore for one in sheet.lines.values())
-    used = domain.total(sheet.counts, Measure.USED)
-    said = []
+    granted = sum(line.ore for line in sheet.lines.values())
+    used = domain.sum_figures(sheet.counts, Measure.USED)
+    notes = []
     if question := sheet.questions.get("forecast"):
-        said.append(f"{question.label}: {format_kronor(sheet.count('forecast'))}.")
+        notes.append(f"{question.label}: {format_kronor(sheet.count('forecast'))}.")
     if sheet.period.final and used < granted:
-        said.append(
+        notes.append(
             f"{format_kronor(granted - used)} av det beviljade är inte använt. "
             "Det som är utbetalt men "
             "inte använt betalas tillbaka."
         )
     return {
         "pengar": [
-            row(f"{one.text} {one.year}", one.ore, sheet.count(name))
-            for name, one in sheet.lines.items()
+            build_row(f"{line.text} {line.year}", line.ore, sheet.count(name))
+            for name, line in sheet.lines.items()
         ],
-        "summa": row("Summa", granted, used),
-        "om_pengar": said,
+        "summa": build_row("Summa", granted, used),
+        "om_pengar": notes,
     }
 
 
-def _line(label: str, line: Counted) -> Context:
-    return {"rad": label, **{field: number(line[name]) for field, name in _FIELDS.items()}}
+def _build_participants_row(label: str, line: Counted) -> Context:
+    return {"rad": label, **{field: format_count(line[name]) for field, name in _FIELDS.items()}}
 
 
 MEASURES = (MoneyMeasure.GRANTED, MoneyMeasure.USED, MoneyMeasure.FORECAST)
 
 
-def _amounts(*ore: int | None) -> Context:
-    written = ("–" if one is None else format_kronor(one) for one in ore)
-    return dict(zip(("beviljat", "anvant", "prognos"), written, strict=True))
+def _format_amounts(*ore: int | None) -> Context:
+    texts = ("–" if amount is None else format_kronor(amount) for amount in ore)
+    return dict(zip(("beviljat", "anvant", "prognos"), texts, strict=True))
 
 
-def _measures(ledger: Ledger, year: int, standing: InitiativeYear) -> list[int | None]:
-    return [ledger.amount(measure, year, activity_of(standing.initiative)) for measure in MEASURES]
+def _list_measure_amounts(
+    ledger: Ledger, year: int, initiative_year: InitiativeYear
+) -> list[int | None]:
+    return [
+        ledger.amount(measure, year, build_initiative_activity(initiative_year.initiative))
+        for measure in MEASURES
+    ]
 
 
-def _sums(found: Situation, ledger: Ledger) -> list[int | None]:
+def _sum_measures(situation: Situation, ledger: Ledger) -> list[int | None]:
     """Return the sum of each measure over the initiatives that are listed."""
-    rows = [_measures(ledger, found.year, standing) for standing in found.standings]
-    known = ([ore for row in rows if (ore := row[at]) is not None] for at in range(len(MEASURES)))
-    return [sum(amounts) if amounts else None for amounts in known]
+    rows = [
+        _list_measure_amounts(ledger, situation.year, initiative_year)
+        for initiative_year in situation.standings
+    ]
+    amounts_by_measure = (
+        [ore for row in rows if (ore := row[index]) is not None] for index in range(len(MEASURES))
+    )
+    return [sum(amounts) if amounts else None for amounts in amounts_by_measure]
 
 
-def _deviations(found: Situation, ledger: Ledger) -> Iterator[str]:
+def _iter_deviations(situation: Situation, ledger: Ledger) -> Iterator[str]:
     """Yield Swedish notes on missed goals, overspending and reports made elsewhere."""
-    if found.outside:
+    if situation.outside:
         yield (
             "Inte med i tabellerna, eftersom rapporterna kom tidigare: "
-            f"{join_words(found.outside)}."
+            f"{join_words(situation.outside)}."
         )
-    for one in found.standings:
-        name = one.initiative.name
-        for goal in one.goals:
+    for initiative_year in situation.standings:
+        name = initiative_year.initiative.name
+        for goal in initiative_year.goals:
             if goal.verdict is GoalVerdict.MISSED:
                 yield f"{name} har inte nått målet ”{goal.text.rstrip('.')}”."
-        activity = activity_of(one.initiative)
-        granted = ledger.total(MoneyMeasure.GRANTED, found.year, activity)
-        if (over := ledger.total(MoneyMeasure.USED, found.year, activity) - granted) > 0:
-            yield f"{name} har förbrukat {format_kronor(over)} mer än beviljat."
-        elif (over := (ledger.owner_estimate(found.year, activity) or 0) - granted) > 0:
-            yield f"{name} räknar med att använda {format_kronor(over)} mer än beviljat."
+        activity = build_initiative_activity(initiative_year.initiative)
+        granted = ledger.total(MoneyMeasure.GRANTED, situation.year, activity)
+        if (excess := ledger.total(MoneyMeasure.USED, situation.year, activity) - granted) > 0:
+            yield f"{name} har förbrukat {format_kronor(excess)} mer än beviljat."
+        elif (excess := (ledger.owner_estimate(situation.year, activity) or 0) - granted) > 0:
+            yield f"{name} räknar med att använda {format_kronor(excess)} mer än beviljat."
 
 
-def situation_context(
-    found: Situation, ledger: Ledger, association: Letterhead, *, body: str, today: date
+def build_situation_context(
+    situation: Situation, ledger: Ledger, association: Letterhead, *, body: str, today: date
 ) -> Context:
     """Build the LAGET template data for a year's overview of all initiatives."""
-    results, standings = found.results, found.standings
-    attended = sum(one.attended for one in standings)
+    results, standings = situation.results, situation.standings
+    attended = sum(initiative_year.attended for initiative_year in standings)
     notes = [
         NOT_PERSONS if len(results.lines) > 1 else "",
         *(
-            f"{one.initiative.name} har dessutom {number(volume)} som bara räknas som antal."
-            for one in standings
-            if (volume := results.lines.get(one.initiative.id, {}).get("volume"))
+            f"{initiative_year.initiative.name} har dessutom {format_count(volume)} som bara "
+            "räknas som antal."
+            for initiative_year in standings
+            if (volume := results.lines.get(initiative_year.initiative.id, {}).get("volume"))
         ),
-        f"Strukturövergripande insatser hade {number(attended)} deltagare i sina aktiviteter."
+        f"Strukturövergripande insatser hade {format_count(attended)} deltagare i sina aktiviteter."
         if attended >= max(results.least, 1)
         else "",
     ]
-    reported = sum(one.latest is not None for one in standings)
+    reported = sum(initiative_year.latest is not None for initiative_year in standings)
     opening = f"Insatser som har rapporterat: {reported} av {len(standings)}."
     return {
         "forbund": build_letterhead(association),
@@ -233,25 +256,27 @@ def situation_context(
         "organ": body,
         "datum": today.isoformat(),
         "dnr": "",
-        "rubrik": f"Insatsuppföljning {found.year}",
-        "inledning": f"{opening} {found.summary}".strip(),
+        "rubrik": f"Insatsuppföljning {situation.year}",
+        "inledning": f"{opening} {situation.summary}".strip(),
         "insatser": [
             {
-                "rad": one.initiative.name,
-                "rapporterat": one.reporting,
-                "mal": summary(one.goals) or "–",
-                **_amounts(*_measures(ledger, found.year, one)),
+                "rad": initiative_year.initiative.name,
+                "rapporterat": initiative_year.reporting,
+                "mal": describe_goals_reached(initiative_year.goals) or "–",
+                **_format_amounts(*_list_measure_amounts(ledger, situation.year, initiative_year)),
             }
-            for one in standings
+            for initiative_year in standings
         ],
-        "summa": _amounts(*_sums(found, ledger)),
-        "avvikelser": list(_deviations(found, ledger)),
+        "summa": _format_amounts(*_sum_measures(situation, ledger)),
+        "avvikelser": list(_iter_deviations(situation, ledger)),
         "deltagare": [
-            _line(one.initiative.name, results.lines[one.initiative.id])
-            for one in standings
-            if one.initiative.id in results.lines
+            _build_participants_row(
+                initiative_year.initiative.name, results.lines[initiative_year.initiative.id]
+            )
+            for initiative_year in standings
+            if initiative_year.initiative.id in results.lines
         ],
-        "alla": _line("Summa", results.whole),
+        "alla": _build_participants_row("Summa", results.whole),
         "noter": list(filter(None, notes)),
         "dolt": results.hidden_note,
         "diagram": [
@@ -259,11 +284,11 @@ def situation_context(
                 "rubrik": heading,
                 "rader": [
                     {
-                        "rad": one.label,
-                        "antal": one.texts[0],
-                        "stapel": "█" * -(-one.lengths[0] // 4),
+                        "rad": bar.label,
+                        "antal": bar.texts[0],
+                        "stapel": "█" * -(-bar.lengths[0] // 4),
                     }
-                    for one in bars
+                    for bar in bars
                 ],
             }
             for heading, bars in results.charts.items()
@@ -271,7 +296,7 @@ def situation_context(
     }
 
 
-def situation_table(found: Situation, ledger: Ledger) -> Iterator[Row]:
+def iter_situation_rows(situation: Situation, ledger: Ledger) -> Iterator[Row]:
     """Yield a year's overview as spreadsheet rows: header, initiatives, totals."""
     yield (
         "Insats",
@@ -280,36 +305,47 @@ def situation_table(found: Situation, ledger: Ledger) -> Iterator[Row]:
         "Rapporterat",
         *COLUMNS.values(),
         "Mål",
-        *(measure.heading(found.year) for measure in MEASURES),
+        *(measure.heading(situation.year) for measure in MEASURES),
     )
-    for one in found.standings:
-        line = found.results.lines.get(one.initiative.id)
+    for initiative_year in situation.standings:
+        line = situation.results.lines.get(initiative_year.initiative.id)
         yield (
-            one.initiative.name,
-            one.initiative.case.number,
-            one.initiative.owner,
-            one.reporting,
-            *(_cell(line[name]) if line else None for name in COLUMNS),
-            summary(one.goals),
-            *(None if ore is None else Ore(ore) for ore in _measures(ledger, found.year, one)),
+            initiative_year.initiative.name,
+            initiative_year.initiative.case.number,
+            initiative_year.initiative.owner,
+            initiative_year.reporting,
+            *(_format_count_cell(line[name]) if line else None for name in COLUMNS),
+            describe_goals_reached(initiative_year.goals),
+            *(
+                None if ore is None else Ore(ore)
+                for ore in _list_measure_amounts(ledger, situation.year, initiative_year)
+            ),
         )
-    money = (None if ore is None else Ore(ore) for ore in _sums(found, ledger))
-    yield ("Summa", None, None, None, *map(_cell, found.results.whole.values()), None, *money)
+    money = (None if ore is None else Ore(ore) for ore in _sum_measures(situation, ledger))
+    yield (
+        "Summa",
+        None,
+        None,
+        None,
+        *map(_format_count_cell, situation.results.whole.values()),
+        None,
+        *money,
+    )
 
 
-def _cell(value: int | None) -> int | str:
+def _format_count_cell(value: int | None) -> int | str:
     return HIDDEN if value is None else value
 
 
-def charts_table(found: Situation) -> Iterator[Row]:
+def iter_chart_rows(situation: Situation) -> Iterator[Row]:
     """Yield the charts' data as spreadsheet rows, header first."""
     yield ("Fråga", "Svar", "Antal")
-    for heading, bars in found.results.charts.items():
-        yield from ((heading, one.label, _cell(one.value)) for one in bars)
+    for heading, bars in situation.results.charts.items():
+        yield from ((heading, bar.label, _format_count_cell(bar.value)) for bar in bars)
 
 
-def figures_table(
-    every: Sequence[Schedule],
+def iter_figure_rows(
+    schedules: Sequence[Schedule],
     counts: Mapping[int, Sequence[FigureCount]],
     choices: Sequence[BreakdownChoice],
 ) -> Iterator[Row]:
@@ -327,24 +363,24 @@ def figures_table(
         "Lämnad",
         "Lämnad av",
     )
-    names = {one.key: one.name for one in choices}
-    for own in every:
-        batches = [one.batch for one in own.sent.values()]
+    names = {choice.key: choice.name for choice in choices}
+    for schedule in schedules:
+        batches = [version.batch for version in schedule.sent.values()]
         for batch in batches:
-            for one in counts[batch.id]:
-                money = one.measure.is_money
-                if money and batch is not batches[-1]:
+            for count in counts[batch.id]:
+                is_money = count.measure.is_money
+                if is_money and batch is not batches[-1]:
                     continue  # The latest report repeats it, so it would be summed twice.
                 yield (
-                    own.initiative.name,
+                    schedule.initiative.name,
                     batch.source,
-                    one.starts_on,
-                    one.ends_on,
-                    domain.MEASURE_WORDS[one.measure],
-                    one.breakdown if money else names.get(one.breakdown),
-                    domain.GENDERS.get(one.gender),
-                    None if money else one.value,
-                    Ore(one.value) if money else None,
+                    count.starts_on,
+                    count.ends_on,
+                    domain.MEASURE_WORDS[count.measure],
+                    count.breakdown if is_money else names.get(count.breakdown),
+                    domain.GENDERS.get(count.gender),
+                    None if is_money else count.value,
+                    Ore(count.value) if is_money else None,
                     clock.local_date(batch.given_at),
                     batch.given_by,
                 )

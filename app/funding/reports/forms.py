@@ -5,7 +5,7 @@ from typing import Any
 from wtforms import RadioField, SelectField
 from wtforms.validators import Optional
 
-from app.funding.reports.domain.sheet import Question, Sheet, Sort
+from app.funding.reports.domain.sheet import AnswerType, Question, Sheet
 from app.kernel.http.forms import (
     DateField,
     EditForm,
@@ -19,10 +19,10 @@ from app.kernel.http.forms import (
     WholeNumberField,
 )
 
-_MOST = 100_000
+_MAX_COUNT = 100_000
 
 
-class ActForm(VersionForm):
+class ReportActionForm(VersionForm):
     """An action on the version of a report that was shown, with an optional reason."""
 
     reason = LongTextField("Skäl", limit=2_000)
@@ -49,12 +49,12 @@ class ReportForm(EditForm):
     def summary_errors(self) -> list[tuple[str | None, str]]:
         """The errors, each prefixed with its field's label, as one message fits many cells."""
         labels: dict[str | None, str] = {
-            f"#{one.id}": f"{one.label.text.rstrip('?')}: " for one in self
+            f"#{field.id}": f"{field.label.text.rstrip('?')}: " for field in self
         }
         return [(href, labels.get(href, "") + text) for href, text in super().summary_errors]
 
 
-class _Count(WholeNumberField):
+class _CountField(WholeNumberField):
     """A number of people."""
 
     def parse(self, text: str) -> int:
@@ -62,12 +62,12 @@ class _Count(WholeNumberField):
         if "%" in text or "procent" in text.lower():
             raise ValidationError("Skriv antalet personer, inte procent.")
         value = 0 if text in {"-", "–", "—"} else super().parse(text)
-        if not 0 <= value <= _MOST:
+        if not 0 <= value <= _MAX_COUNT:
             raise ValidationError("Skriv ett antal mellan 0 och 100 000.")
         return value
 
 
-class _Amount(MoneyField):
+class _AmountField(MoneyField):
     """An amount used or forecast."""
 
     def parse(self, text: str) -> int:
@@ -78,20 +78,22 @@ class _Amount(MoneyField):
         return ore
 
 
-def _field(question: Question) -> Any:
+def _build_field(question: Question) -> Any:
     if question.choices:
-        kind = SelectField if question.sort is Sort.MEASURE else RadioField
-        return kind(question.label, [Optional()], choices=dict(question.choices))
-    if question.sort is Sort.TEXT:
+        field_class = SelectField if question.sort is AnswerType.MEASURE else RadioField
+        return field_class(question.label, [Optional()], choices=dict(question.choices))
+    if question.sort is AnswerType.TEXT:
         return PrintedTextField(question.label, limit=10_000)
-    return {Sort.COUNT: _Count, Sort.MONEY: _Amount, Sort.LINE: TextField}[question.sort](
-        question.label
-    )
+    return {
+        AnswerType.COUNT: _CountField,
+        AnswerType.MONEY: _AmountField,
+        AnswerType.LINE: TextField,
+    }[question.sort](question.label)
 
 
-def report_form(sheet: Sheet, version: int) -> ReportForm:
+def build_report_form(sheet: Sheet, version: int) -> ReportForm:
     """Return the form of a report, filled with what is stored."""
-    fields = {name: _field(question) for name, question in sheet.questions.items()}
+    fields = {name: _build_field(question) for name, question in sheet.questions.items()}
     form = ReportForm.with_fields(fields, data=sheet.answers, version=version)
     for name, question in sheet.questions.items():
         form[name].flags.optional = name in {*sheet.texts, "attended"} and not question.required

@@ -32,7 +32,7 @@ def build_report_path(initiative: Initiative, number: int) -> str:
 def _address_to_owner(
     session: Session, initiative: Initiative, period: Period, email: Email
 ) -> ReminderEmail:
-    people = queries.recipients(session, initiative)
+    people = queries.list_initiative_recipients(session, initiative)
     return ReminderEmail(people, email, page=build_report_path(initiative, period.number))
 
 
@@ -89,7 +89,7 @@ _TO_CORRECT = timedelta(days=7)  # from sending back to reminding
 
 def list_awaited(session: Session, today: date) -> list[Awaited]:
     """Return the next report of each initiative, once it is near."""
-    return list(iter_awaited(session, queries.every_schedule(session), today))
+    return list(iter_awaited(session, queries.list_all_schedules(session), today))
 
 
 def iter_awaited(session: Session, schedules: Iterable[Schedule], today: date) -> Iterator[Awaited]:

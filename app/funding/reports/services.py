@@ -19,8 +19,8 @@ from app.funding.figures import services as figures
 from app.funding.initiatives import services as initiatives
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.reports import documents, domain, notifications, queries
-from app.funding.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, closed
-from app.funding.reports.domain.sheet import Sheet, faults
+from app.funding.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, get_write_blocker
+from app.funding.reports.domain.sheet import Sheet, check_report
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core import clock
@@ -32,22 +32,24 @@ from app.kernel.text.sensitive import truncated_personal_numbers
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
 
-_note = audit_log.Recorder("report")
-_step = audit_log.Transitioner(REPORT_MACHINE)
+_record_audit = audit_log.Recorder("report")
+_transition = audit_log.Transitioner(REPORT_MACHINE)
 
 
-def _open(session: Session, initiative: Initiative, number: int) -> tuple[queries.Schedule, Sheet]:
-    own = queries.schedule(session, initiative)
-    if code := closed(own.period(number), own.periods, clock.today()):
+def _load_editable_report(
+    session: Session, initiative: Initiative, number: int
+) -> tuple[queries.Schedule, Sheet]:
+    schedule = queries.get_schedule(session, initiative)
+    if code := get_write_blocker(schedule.period(number), schedule.periods, clock.today()):
         raise DomainError(code)
-    return own, build_sheet(session, own, number)
+    return schedule, build_sheet(session, schedule, number)
 
 
-def _row(session: Session, own: queries.Schedule, number: int) -> ProgressReport:
+def _get_or_create_row(session: Session, schedule: queries.Schedule, number: int) -> ProgressReport:
     """Return the report's row, created if needed, with its dates brought up to date."""
-    period = own.period(number)
-    row = own.rows.get(number) or ProgressReport(
-        initiative_id=own.initiative.id, number=number, state=ReportState.DRAFT, answers={}
+    period = schedule.period(number)
+    row = schedule.rows.get(number) or ProgressReport(
+        initiative_id=schedule.initiative.id, number=number, state=ReportState.DRAFT, answers={}
     )
     row.starts_on, row.ends_on = period.starts_on, period.ends_on
     row.due_on, row.final = period.due_on, period.final
@@ -55,27 +57,27 @@ def _row(session: Session, own: queries.Schedule, number: int) -> ProgressReport
     return row
 
 
-def _as_read(own: queries.Schedule, number: int, version: int) -> ProgressReport:
+def _get_unchanged_row(schedule: queries.Schedule, number: int, version: int) -> ProgressReport:
     """Return the report's row; raise if its version differs from the one that was shown."""
-    row = own.rows.get(number)
+    row = schedule.rows.get(number)
     if row is None or row.version_id != version:
         raise DomainError("report.changed")
     return row
 
 
-def _refuse_numbers(text: str, field: str) -> None:
+def _require_no_personal_numbers(text: str, field: str) -> None:
     """Stop what looks like a personnummer before it is stored (rule F6)."""
     for number in truncated_personal_numbers(text):
         raise DomainError("report.personal_number", field=field, number=number)
 
 
-def _check_reason(reason: str) -> None:
+def _validate_reason(reason: str) -> None:
     if not reason:
         raise DomainError("report.no_reason", field="reason")
-    _refuse_numbers(reason, "reason")
+    _require_no_personal_numbers(reason, "reason")
 
 
-def save(
+def save_report(
     session: Session,
     *,
     actor: Actor,
@@ -90,29 +92,36 @@ def save(
         DomainError: ``report.personal_number``, or why it is closed.
         EditConflict: when somebody else saved first.
     """
-    own, sheet = _open(session, initiative, number)
-    given = {
+    schedule, sheet = _load_editable_report(session, initiative, number)
+    filled_answers = {
         name: answers[name] for name in sheet.questions if editing.format_value(answers.get(name))
     }
-    for name, value in given.items():
+    for name, value in filled_answers.items():
         if isinstance(value, str):
-            _refuse_numbers(value, name)
+            _require_no_personal_numbers(value, name)
     texts = [
-        (name, one.label, one.show(given.get(name)), one.show(sheet.answers.get(name)))
-        for name, one in sheet.questions.items()
-        if not one.choices
+        (
+            name,
+            question.label,
+            question.format_answer(filled_answers.get(name)),
+            question.format_answer(sheet.answers.get(name)),
+        )
+        for name, question in sheet.questions.items()
+        if not question.choices
     ]
-    row = _row(session, own, number)
-    editing.save(session, row, {"answers": given}, version=version, texts=texts)
+    row = _get_or_create_row(session, schedule, number)
+    editing.save(session, row, {"answers": filled_answers}, version=version, texts=texts)
     session.flush()
     # One row in the log for a stretch of writing, not one for each field.
-    latest = [(one.action, one.user_id) for one in audit_log.list_entries(session, row, limit=1)]
+    latest = [
+        (entry.action, entry.user_id) for entry in audit_log.list_entries(session, row, limit=1)
+    ]
     if latest != [("report.saved", actor.user_id)]:
-        _note(session, actor, row, "saved", "skrev i rapporten")
+        _record_audit(session, actor, row, "saved", "skrev i rapporten")
     return row
 
 
-def send(
+def send_report(
     session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
 ) -> None:
     """Send a report: store its figures immutably and register its document in the case.
@@ -120,13 +129,13 @@ def send(
     Raises:
         DomainError: the first of its faults, ``report.changed``, or why it is closed.
     """
-    own, sheet = _open(session, initiative, number)
-    _as_read(own, number, version)
-    for fault in faults(sheet):
-        raise fault
-    row, before = _row(session, own, number), own.sent.get(number)
+    schedule, sheet = _load_editable_report(session, initiative, number)
+    _get_unchanged_row(schedule, number, version)
+    for error in check_report(sheet):
+        raise error
+    row, previous_version = _get_or_create_row(session, schedule, number), schedule.sent.get(number)
     serial = len(row.versions) + 1
-    title = sheet.period.title + (f", version {serial}" if before else "")
+    title = sheet.period.title + (f", version {serial}" if previous_version else "")
     batch = figures.save_batch(
         session,
         actor=actor,
@@ -134,27 +143,27 @@ def send(
         source=title,
         counts=sheet.counts,
         goals=map(sheet.outcome, sheet.goals),
-        replaces_id=before.batch_id if before else None,
+        replaces_id=previous_version.batch_id if previous_version else None,
         reason=sheet.text("reason"),
     )
-    head = organisation.get_association(session)
-    by = (
+    association = organisation.get_association(session)
+    submitted_by = (
         f"{actor.name}, förbundets kansli, åt insatsägaren"
         if is_office(actor, None)
         else actor.name
     )
-    context = documents.report_context(
-        sheet, initiative, head, by=by, serial=serial, today=clock.today()
+    context = documents.build_report_context(
+        sheet, initiative, association, by=submitted_by, serial=serial, today=clock.today()
     )
     document = register.register_document(
         session,
         INSATSRAPPORT,
         context,
         actor=actor,
-        filename=documents.filename(f"{title} {initiative.name}"),
+        filename=documents.build_filename(f"{title} {initiative.name}"),
         case_id=initiative.case_id,
         content=f"{title} om {initiative.name}, {sheet.period.span}",
-        after=before.file_version if before else None,
+        after=previous_version.file_version if previous_version else None,
         direction=RecordDirection.IN,
         counterpart=initiative.owner,
     )
@@ -163,27 +172,27 @@ def send(
     row.versions.append(
         ReportVersion(number=serial, answers=row.answers, batch=batch, file_version=document)
     )
-    _step(session, actor, row, ReportEvent.SEND, f"skickade in {title.lower()}")
+    _transition(session, actor, row, ReportEvent.SEND, f"skickade in {title.lower()}")
     text = f"{initiative.name}: {title.lower()} har kommit in"
     record_arrival(
         session, actor=actor, text=text, path=notifications.build_report_path(initiative, number)
     )
 
 
-def accept(
+def accept_report(
     session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
 ) -> None:
     """Accept the version that the office has read, and start the initiative if it is due."""
-    row = _as_read(queries.schedule(session, initiative), number, version)
-    _step(session, actor, row, ReportEvent.ACCEPT, "godkände rapporten")
+    row = _get_unchanged_row(queries.get_schedule(session, initiative), number, version)
+    _transition(session, actor, row, ReportEvent.ACCEPT, "godkände rapporten")
     row.versions[-1].accepted_at = clock.now()
-    begun = max(initiative.starts_on, initiative.agreement_signed_on) <= clock.today()
-    if begun and initiative.state is InitiativeState.AGREED:
-        initiatives.start(session, actor=actor, initiative_id=initiative.id)
+    has_begun = max(initiative.starts_on, initiative.agreement_signed_on) <= clock.today()
+    if has_begun and initiative.state is InitiativeState.AGREED:
+        initiatives.start_initiative(session, actor=actor, initiative_id=initiative.id)
     notifications.queue_accepted(session, initiative, row)
 
 
-def send_back(
+def return_report(
     session: Session,
     *,
     actor: Actor,
@@ -193,42 +202,42 @@ def send_back(
     reason: str,
 ) -> None:
     """Send a report back to the owner with what has to change."""
-    row = _as_read(queries.schedule(session, initiative), number, version)
-    _check_reason(reason)
-    _step(session, actor, row, ReportEvent.RETURN, f"skickade tillbaka rapporten: {reason}")
+    row = _get_unchanged_row(queries.get_schedule(session, initiative), number, version)
+    _validate_reason(reason)
+    _transition(session, actor, row, ReportEvent.RETURN, f"skickade tillbaka rapporten: {reason}")
     row.remark, row.returned_on = reason, clock.today()
     notifications.queue_returned(session, initiative, row)
 
 
-def correct(
+def begin_correction(
     session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
 ) -> None:
     """Open a sent report for a new version; the previous one applies until that is sent."""
-    row = _as_read(queries.schedule(session, initiative), number, version)
-    _step(session, actor, row, ReportEvent.CORRECT, "började rätta rapporten")
+    row = _get_unchanged_row(queries.get_schedule(session, initiative), number, version)
+    _transition(session, actor, row, ReportEvent.CORRECT, "började rätta rapporten")
 
 
 def drop_correction(
     session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
 ) -> None:
     """Cancel a correction that has not been sent."""
-    row = _as_read(queries.schedule(session, initiative), number, version)
+    row = _get_unchanged_row(queries.get_schedule(session, initiative), number, version)
     accepted = row.versions and row.versions[-1].accepted_at
     event = ReportEvent.KEEP_ACCEPTED if accepted else ReportEvent.KEEP_SENT
-    _step(session, actor, row, event, "avbröt rättelsen")
+    _transition(session, actor, row, event, "avbröt rättelsen")
     row.answers = row.versions[-1].answers
 
 
-def waive(
+def waive_report(
     session: Session, *, actor: Actor, initiative: Initiative, number: int, reason: str
 ) -> None:
     """Waive the next report; the following one covers its period."""
-    own = queries.schedule(session, initiative)
-    if any(one.unsent for one in own.periods[: number - 1]):
+    schedule = queries.get_schedule(session, initiative)
+    if any(period.unsent for period in schedule.periods[: number - 1]):
         raise DomainError("report.in_order")
-    _check_reason(reason)
-    row = _row(session, own, number)
-    _step(session, actor, row, ReportEvent.WAIVE, f"avstod från rapporten: {reason}")
+    _validate_reason(reason)
+    row = _get_or_create_row(session, schedule, number)
+    _transition(session, actor, row, ReportEvent.WAIVE, f"avstod från rapporten: {reason}")
     row.remark = reason
 
 
@@ -242,37 +251,39 @@ def extend_deadline(
     reason: str,
 ) -> None:
     """Extend a report's deadline, which lateness, reminders and the payment hold follow."""
-    own = queries.schedule(session, initiative)
-    day = domain.check_extension(own.period(number), day, clock.today())
-    _check_reason(reason)
-    row = _row(session, own, number)
+    schedule = queries.get_schedule(session, initiative)
+    day = domain.validate_extension(schedule.period(number), day, clock.today())
+    _validate_reason(reason)
+    row = _get_or_create_row(session, schedule, number)
     row.extended_to = day
     session.flush()
-    _note(session, actor, row, "extended", f"flyttade sista dagen till {day}: {reason}")
+    _record_audit(session, actor, row, "extended", f"flyttade sista dagen till {day}: {reason}")
     notifications.queue_extension(session, initiative, row, reason)
 
 
-def ask_again(
+def request_waived_report(
     session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
 ) -> None:
     """Request a waived report after all, unless a later one is sent or waived."""
-    own = queries.schedule(session, initiative)
-    row = _as_read(own, number, version)
-    if not all(one.unsent for one in own.periods[number:]):
+    schedule = queries.get_schedule(session, initiative)
+    row = _get_unchanged_row(schedule, number, version)
+    if not all(period.unsent for period in schedule.periods[number:]):
         raise DomainError("report.later_begun")
-    _step(session, actor, row, ReportEvent.ASK_AGAIN, "begärde rapporten igen")
+    _transition(session, actor, row, ReportEvent.ASK_AGAIN, "begärde rapporten igen")
 
 
-def move_in(session: Session, initiative: Initiative) -> None:
+def mark_past_reports_imported(session: Session, initiative: Initiative) -> None:
     """Mark an imported initiative's past reports as made elsewhere, so none is late."""
-    passed = domain.before(queries.schedule(session, initiative).periods, clock.today())
-    if passed:
-        session.add(ProgressReport(initiative_id=initiative.id, answers={}, **asdict(passed)))
+    past_period = domain.merge_past_periods(
+        queries.get_schedule(session, initiative).periods, clock.today()
+    )
+    if past_period:
+        session.add(ProgressReport(initiative_id=initiative.id, answers={}, **asdict(past_period)))
 
 
-def move_out(session: Session, initiative: Initiative) -> None:
+def delete_imported_reports(session: Session, initiative: Initiative) -> None:
     """Delete the placeholder that :func:`mark_past_reports_imported` made."""
-    made = select(ProgressReport).filter_by(initiative_id=initiative.id, state=ReportState.BEFORE)
-    for row in session.scalars(made).all():
+    query = select(ProgressReport).filter_by(initiative_id=initiative.id, state=ReportState.BEFORE)
+    for row in session.scalars(query).all():
         session.delete(row)
     session.flush()

@@ -16,9 +16,9 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.register_blueprint(results.pages)
     awaited.subscribe(notifications.list_awaited)
-    tasks.subscribe(panels.tasks)
-    initiative_panels.subscribe(panels.results_panel)
-    initiative_panels.subscribe(panels.reports_panel)
+    tasks.subscribe(panels.list_report_tasks)
+    initiative_panels.subscribe(panels.build_results_panel)
+    initiative_panels.subscribe(panels.build_reports_panel)
     menu.add_item(
         app,
         "Ansökningar",

@@ -10,10 +10,10 @@ from app.association.organisation import queries as organisation_queries
 from app.association.organisation.domain import strip_abbreviation
 from app.documents.word import parse_prose
 from app.funding.applications import queries as application_queries
-from app.funding.applications.documents import Context, head
+from app.funding.applications.documents import Context, build_header
 from app.funding.applications.domain import DecisionKind
-from app.funding.applications.domain.changes import as_text
-from app.funding.applications.domain.form import ShownTable
+from app.funding.applications.domain.changes import format_table_markup
+from app.funding.applications.domain.form import DisplayTable
 from app.funding.applications.models import Application
 from app.funding.rulings import models, queries
 from app.funding.rulings.domain import GRANTING, OUTCOME_SENTENCES, OUTCOMES
@@ -22,8 +22,8 @@ from app.kernel.core.actor import Role
 from app.kernel.text.swedish import format_day
 
 
-def format_comparison(table: ShownTable | None) -> list[Any]:
-    return parse_prose(as_text(table), marked=True) if table else []
+def format_comparison(table: DisplayTable | None) -> list[Any]:
+    return parse_prose(format_table_markup(table), marked=True) if table else []
 
 
 _OPENINGS = {
@@ -65,10 +65,10 @@ _NEXT = {
 def get_office_signatory(session: Session) -> dict[str, str]:
     """Return the director's name and title, or "Kansliet" if there is no director."""
     seats = organisation_queries.list_office_seats(session, clock.today())
-    found = next((seat for seat in seats if seat.role is Role.DIRECTOR), None)
-    if found is None:
+    director = next((seat for seat in seats if seat.role is Role.DIRECTOR), None)
+    if director is None:
         return {"namn": "Kansliet", "roll": ""}
-    return {"namn": found.name, "roll": found.title or found.role_word}
+    return {"namn": director.name, "roll": director.title or director.role_word}
 
 
 def format_amounts_by_year(amounts: Mapping[int, int]) -> list[dict[str, str]]:
@@ -84,7 +84,7 @@ def format_period(application: Application) -> str:
     return f"{application.starts_on.isoformat()} till {application.ends_on.isoformat()}"
 
 
-def letter_context(
+def build_letter_context(
     session: Session,
     application: Application,
     row: models.ApplicationDecision,
@@ -93,26 +93,32 @@ def letter_context(
     appeal_ends: date | None,
 ) -> Context:
     """Build the BESLUTSMEDDELANDE template data for a decision in effect."""
-    ruling = queries.ruling_of(row)
+    ruling = queries.read_ruling(row)
     charter = organisation_queries.get_charter(session)
     # The answer to a change goes to the owner that asked for it, also when another takes over.
-    asking = (application.extends if application.topic else None) or application
-    organisation = application_queries.answers(session, asking.id).get("organisation", {})
-    table = queries.comparison(session, application) if row.kind in GRANTING else None
+    addressed_application = (application.extends if application.topic else None) or application
+    organisation = application_queries.get_answers(session, addressed_application.id).get(
+        "organisation", {}
+    )
+    table = queries.build_comparison(session, application) if row.kind in GRANTING else None
     label = paragraph.paragraph_label.replace(" ", money.NBSP)
-    where = f"den {format_day(paragraph.meeting_on)}, {label}"
+    decision_reference = f"den {format_day(paragraph.meeting_on)}, {label}"
     heading = f"Beslut om er ansökan, {application.name}"
     return {
-        **head(
-            session, "Beslutsmeddelande", heading, application.case_number, by=paragraph.body_name
+        **build_header(
+            session,
+            "Beslutsmeddelande",
+            heading,
+            application.case_number,
+            issuer=paragraph.body_name,
         ),
         "mottagare": {
-            "namn": asking.organisation,
-            "adress": _address_lines(organisation.get("postal_address") or ""),
+            "namn": addressed_application.organisation,
+            "adress": _format_address_lines(organisation.get("postal_address") or ""),
         },
         "insats": application.name,
         "inledning": _format_opening(session, row, paragraph),
-        "beslutet": where,
+        "beslutet": decision_reference,
         "beslut_inledning": charter.decision_words.strip().rstrip(":"),
         "beslut": queries.get_clauses(row, paragraph),
         "belopp": format_amounts_by_year(ruling.by_year) if ruling.total and not table else [],
@@ -121,7 +127,7 @@ def letter_context(
         "skal": [{"stycke": " ".join(ruling.reasons.split())}] if ruling.reasons else [],
         "nu": list(_get_next_steps(session, row, is_change=table is not None)),
         # Rule A5: whoever is refused something is told how to appeal; the charter has the words.
-        "overklagande": _how_to_appeal(charter.how_to_appeal, appeal_ends)
+        "overklagande": _format_appeal_text(charter.how_to_appeal, appeal_ends)
         if row.kind in OUTCOMES
         else "",
         "underskrift": get_office_signatory(session),
@@ -150,14 +156,14 @@ def _get_next_steps(
     return _CHANGE_COMES if is_change else _NEXT[decision.kind]
 
 
-def _how_to_appeal(text: str, last_day: date | None) -> str:
-    known = (
+def _format_appeal_text(text: str, last_day: date | None) -> str:
+    deadline_text = (
         f"Sista dagen att överklaga det här beslutet är den {format_day(last_day)}."
         if last_day
         else ""
     )
-    return "\n".join(filter(None, [text, known]))
+    return "\n".join(filter(None, [text, deadline_text]))
 
 
-def _address_lines(address: str) -> str:
+def _format_address_lines(address: str) -> str:
     return "\n".join(part.strip() for part in address.replace("\n", ",").split(",") if part.strip())

@@ -17,7 +17,7 @@ from app.funding.rulings.domain import DECISION_WORDS, AppliedLine, Cell, Ruling
 from app.kernel.core.errors import format_error
 from app.kernel.http import forms
 
-_TEXT = 4000
+_MAX_TEXT_LENGTH = 4000
 
 
 class RulingForm(NumbersForm, forms.EditForm):
@@ -34,17 +34,17 @@ class RulingForm(NumbersForm, forms.EditForm):
     )
     conditions = forms.LongTextField(
         "Villkor",
-        limit=_TEXT,
+        limit=_MAX_TEXT_LENGTH,
         description="Ett på varje rad, till exempel: Insatsen redovisar två gånger om året.",
     )
     reasons = forms.PrintedTextField(
         "Skäl",
-        limit=_TEXT,
+        limit=_MAX_TEXT_LENGTH,
         description="Behövs vid avslag. Står i beslutet och i brevet till sökanden.",
     )
     refer_to = forms.LongTextField(
         "Återremitteras till och för",
-        limit=_TEXT,
+        limit=_MAX_TEXT_LENGTH,
         description="Fortsätt meningen: återremittera ärendet …, till exempel till "
         "utvecklingsgruppen för att beskriva målgruppen.",
     )
@@ -61,7 +61,11 @@ class RulingForm(NumbersForm, forms.EditForm):
     @property
     def cells(self) -> list[Cell]:
         """Return every line and year that can be granted in part."""
-        return sorted(domain.in_full(self.lines)) if domain.can_be_parted(self.lines) else []
+        return (
+            sorted(domain.get_full_amounts(self.lines))
+            if domain.can_be_granted_in_part(self.lines)
+            else []
+        )
 
     @property
     def years(self) -> list[int]:
@@ -70,7 +74,7 @@ class RulingForm(NumbersForm, forms.EditForm):
 
     def cell(self, year: int, position: int) -> Any:
         """Return the field of one amount, or None where nothing is applied for."""
-        return self._fields.get(domain.cell_name(year, position))
+        return self._fields.get(domain.get_cell_field_name(year, position))
 
     @property
     def ruling(self) -> Ruling:
@@ -92,27 +96,27 @@ class RulingForm(NumbersForm, forms.EditForm):
 
     def validate(self, extra_validators: Any = None) -> bool:
         """Validate the amounts, showing each error beside its cell (rule PART)."""
-        fine = bool(super().validate(extra_validators))
-        if self.kind.data is DecisionKind.GRANT and self._amount_typed():
-            told = "Du har ändrat ett belopp. Välj Bevilja delvis, eller skriv det sökta igen."
-            self.kind.errors = [told]
+        is_valid = bool(super().validate(extra_validators))
+        if self.kind.data is DecisionKind.GRANT and self._has_edited_amount():
+            message = "Du har ändrat ett belopp. Välj Bevilja delvis, eller skriv det sökta igen."
+            self.kind.errors = [message]
             return False
         if self.kind.data is not DecisionKind.GRANT_IN_PART:
-            return fine
-        faults = domain.cell_errors(self.lines, self.ruling.amounts)
-        for (year, position), error in faults.items():
+            return is_valid
+        errors = domain.check_amounts(self.lines, self.ruling.amounts)
+        for (year, position), error in errors.items():
             field = self.cell(year, position)
             field.errors = [*field.errors, format_error(error)]
-        return fine and not faults
+        return is_valid and not errors
 
-    def _amount_typed(self) -> bool:
+    def _has_edited_amount(self) -> bool:
         """Return whether any cell differs from both its applied and its initial amount."""
-        full = domain.in_full(self.lines)
+        full = domain.get_full_amounts(self.lines)
         fields = ((self.cell(*cell), full.get(cell)) for cell in self.cells)
-        return any(one.data not in {None, one.object_data, ore} for one, ore in fields)
+        return any(field.data not in {None, field.object_data, ore} for field, ore in fields)
 
 
-def ruling_form(
+def build_ruling_form(
     lines: Sequence[AppliedLine], ruling: Ruling, version: int, new_end: date | None = None
 ) -> RulingForm:
     """Return the form with one field for each line and year, filled from a ruling.
@@ -120,27 +124,31 @@ def ruling_form(
     A grant in part without amounts leaves them to be typed.
     """
     fields = {
-        domain.cell_name(year, line.position): forms.MoneyField(f"{line.text} {year}")
+        domain.get_cell_field_name(year, line.position): forms.MoneyField(f"{line.text} {year}")
         for line in lines
         for year in line.years
-        if domain.can_be_parted(lines)
+        if domain.can_be_granted_in_part(lines)
     }
 
-    applied = domain.in_full(lines)
+    applied = domain.get_full_amounts(lines)
     amounts = {cell: ruling.amounts.get(cell, 0) for cell in applied} if ruling.amounts else applied
     if ruling.kind is DecisionKind.GRANT_IN_PART and not ruling.amounts:
         amounts = {}
-    data = {
+    initial = {
         **asdict(replace(ruling, amounts={})),
         "conditions": "\n".join(ruling.conditions),
         "ends_on": ruling.ends_on or new_end,
         "version": version,
-        **{domain.cell_name(*cell): ore for cell, ore in amounts.items()},
+        **{domain.get_cell_field_name(*cell): ore for cell, ore in amounts.items()},
     }
-    form = RulingForm.with_fields({**fields, "lines": tuple(lines), "new_end": new_end}, data=data)
+    form = RulingForm.with_fields(
+        {**fields, "lines": tuple(lines), "new_end": new_end}, data=initial
+    )
     if not form.cells:
-        whole = DECISION_WORDS.keys() - {DecisionKind.GRANT_IN_PART}
-        form.kind.choices = {str(k): word for k, word in DECISION_WORDS.items() if k in whole}
+        undivided_kinds = DECISION_WORDS.keys() - {DecisionKind.GRANT_IN_PART}
+        form.kind.choices = {
+            str(kind): label for kind, label in DECISION_WORDS.items() if kind in undivided_kinds
+        }
     return form
 
 

@@ -17,7 +17,7 @@ from app.kernel.http import menu
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     errors.register_messages(frame_rules.SENTENCES)
-    app.jinja_env.globals.update(ruling_in_short=domain.in_short)
+    app.jinja_env.globals.update(ruling_in_short=domain.summarize_ruling)
     applicant_letters.subscribe(extracts.list_decision_letters)
     applicant_contacts.subscribe(extracts.list_applicant_contacts)
     menu.add_item(

@@ -17,13 +17,13 @@ from app.finance.books.domain.outcome import whole_kronor
 from app.finance.budget.domain.plan import is_contribution
 from app.finance.ledger import queries as ledger_queries
 from app.funding.figures import queries as figures
-from app.funding.figures.domain import Gender, keeping, prose, secrecy, showing
+from app.funding.figures.domain import Gender, display, prose, secrecy, snapshots
 from app.funding.figures.domain.exhibits import Chapter, Table, WholeDocument
 from app.funding.figures.domain.goals import GoalVerdict, JudgedGoal
 from app.funding.initiatives.queries import list_secret_names
 from app.funding.ledger.domain import Measure, Stage
 from app.funding.reports import queries as reports
-from app.funding.reports.queries import Schedule, awaited, reported
+from app.funding.reports.queries import Schedule, list_unreported_names, map_reported_figures
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.text.swedish import join_words
@@ -99,21 +99,21 @@ class Sources:
     @cached_property
     def schedules(self) -> list[Schedule]:
         """The report schedules of all initiatives."""
-        every = reports.every_schedule(self.session)
+        every = reports.list_all_schedules(self.session)
         return [schedule.until(self.as_of) for schedule in every]
 
     @cached_property
     def awaited(self) -> list[str]:
         """The names of the initiatives whose participants are not all reported."""
-        return awaited(self.schedules, self.year)
+        return list_unreported_names(self.schedules, self.year)
 
     @cached_property
     def participants(self) -> Participants | None:
         """The year's participants, or None if no report has any."""
-        counts = reported(self.session, self.schedules, self.year)
+        counts = map_reported_figures(self.session, self.schedules, self.year)
         if not counts:
             return None
-        choices = figures.choices(self.session)
+        choices = figures.list_breakdown_choices(self.session)
         return participants(counts, choices, year=self.year, least=self.least)
 
     @cached_property
@@ -180,7 +180,7 @@ class Sources:
             if found is None:
                 return replace(goals.TOO_FEW, of=asked)
             numbers = found.part, found.whole
-            return Reading(showing.share(*numbers, "svarande"), *numbers, of=asked)
+            return Reading(display.format_share(*numbers, "svarande"), *numbers, of=asked)
 
         return {key: read(one) for key, one in self.key_figures.items()}
 
@@ -197,7 +197,7 @@ class Sources:
             part, whole = whole_kronor(part), whole_kronor(whole)
             if whole <= 0:
                 return goals.NOTHING
-            return Reading(showing.share(part, whole, f"kr i {what}"), part, whole)
+            return Reading(display.format_share(part, whole, f"kr i {what}"), part, whole)
 
         individual = sum(
             row.sum(Stage.BOOKED) or 0 for row in outlook.rows if row.line.key == INDIVIDUAL
@@ -206,7 +206,7 @@ class Sources:
         found = {
             "individual": of(individual, costs, "kostnader"),
             "initiatives": of(
-                outlook.ledger.for_initiatives(Measure.BOOKED, self.year), costs, "kostnader"
+                outlook.ledger.sum_for_initiatives(Measure.BOOKED, self.year), costs, "kostnader"
             ),
             "equity": of(booked.equity, contributed, "medlemsbidrag"),
         }
@@ -215,7 +215,9 @@ class Sources:
                 whole_kronor(outlook.ledger.total(measure, self.year))
                 for measure in (Measure.BOOKED, Measure.BUDGET)
             )
-            words = f"{showing.number(used)} kr mot budgetens {showing.number(allowed)} kr"
+            words = (
+                f"{display.format_count(used)} kr mot budgetens {display.format_count(allowed)} kr"
+            )
             words += (
                 ", avskrivningar inräknade" if booked.total(StatementSection.DEPRECIATION) else ""
             )
@@ -333,7 +335,7 @@ def remarks(sources: Sources, found: Sequence[Area]) -> list[tuple[GoalArea | No
     names = list_secret_names(sources.session)
     secret = prose.Remark(f"{secrecy.NAMED_IN_PROSE} Namnet skrivs inte ut.", stops=False)
     return [
-        *((area, remark) for area, text in texts for remark in prose.remarks(text, known)),
+        *((area, remark) for area, text in texts for remark in prose.check_prose(text, known)),
         *((area, secret) for area, text in texts if secrecy.find_names([text], names)),
     ]
 
@@ -348,8 +350,8 @@ def live_paper(sources: Sources, document: GoalDocument, found: Sequence[Area]) 
         told = list(
             telling.accounts(
                 year,
-                intro=prose.filled(sources.plan.text, known),
-                areas=[replace(one, text=prose.filled(one.text, known)) for one in found],
+                intro=prose.fill_fields(sources.plan.text, known),
+                areas=[replace(one, text=prose.fill_fields(one.text, known)) for one in found],
                 before=areas(session, year - 1),
                 participants=_participants(sources),
                 measures=sources.measures,
@@ -369,7 +371,7 @@ def to_freeze(sources: Sources, found: Sequence[Area]) -> str:
     kept = {
         "areas": [asdict(one) for one in found],
         "measures": [asdict(one) for one in sources.measures],
-        **{one.value: keeping.written(paper) for one, paper in papers.items()},
+        **{one.value: snapshots.serialize_document(paper) for one, paper in papers.items()},
     }
     return json.dumps(kept, ensure_ascii=False)
 
@@ -380,7 +382,7 @@ def paper(session: Session, year: int, document: GoalDocument) -> WholeDocument 
     if found is None or not found.goals:
         return None
     if found.final_at:
-        return keeping.read(json.loads(found.frozen)[document])
+        return snapshots.deserialize_document(json.loads(found.frozen)[document])
     sources = Sources(session, found)
     return live_paper(sources, document, live_areas(sources))
 

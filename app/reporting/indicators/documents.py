@@ -8,15 +8,15 @@ from functools import cache, partial
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.funding.figures.domain.exhibits import Cell, Chapter, Row, Table, count_cell
+from app.funding.figures.domain.display import format_count
+from app.funding.figures.domain.exhibits import Cell, Chapter, Row, Table, build_count_cell
 from app.funding.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS
-from app.funding.figures.domain.showing import number
 from app.funding.initiatives import queries as initiatives
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.queries import read_initiative
 from app.funding.reports import queries as reports
 from app.funding.reports.domain.results import COLUMNS
-from app.funding.rulings.domain.open_data import Granted
+from app.funding.rulings.domain.open_data import PublicGrant
 from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.core.money import format_kronor
 from app.kernel.text import sensitive
@@ -98,15 +98,16 @@ def result_offers(session: Session, year: int) -> list[Offer]:
 def initiative_offers(session: Session, year: int) -> list[Offer]:
     """List the year's publishable initiatives, except those that may be secret (rule O2)."""
     every = {
-        initiative.id: initiative for initiative in initiatives.open_initiatives(session).values()
+        initiative.id: initiative
+        for initiative in initiatives.map_public_initiatives(session).values()
     }
     of_year = [row for row in every.values() if row.starts_on.year <= year <= row.ends_on.year]
 
     @cache
-    def load() -> tuple[dict[int, reports.Schedule], list[Granted]]:
-        ids = [key for row in of_year for key in initiatives.application_ids(row)]
-        schedules = {own.initiative.id: own for own in reports.schedules(session, of_year)}
-        return schedules, open_data_queries.granted(session, among=ids)
+    def load() -> tuple[dict[int, reports.Schedule], list[PublicGrant]]:
+        ids = [key for row in of_year for key in initiatives.list_application_ids(row)]
+        schedules = {own.initiative.id: own for own in reports.load_schedules(session, of_year)}
+        return schedules, open_data_queries.list_public_grants(session, among=ids)
 
     def describe(initiative_id: int) -> list[Chapter]:
         schedules, grants = load()
@@ -124,23 +125,25 @@ def initiative_offers(session: Session, year: int) -> list[Offer]:
 
 
 def _initiative(
-    session: Session, own: reports.Schedule, every_grant: Sequence[Granted], year: int
+    session: Session, own: reports.Schedule, every_grant: Sequence[PublicGrant], year: int
 ) -> list[Chapter]:
     initiative = own.initiative
-    ids = initiatives.application_ids(initiative)
+    ids = initiatives.list_application_ids(initiative)
     grants = [grant for grant in every_grant if grant.application_id in ids]
     purpose = next((one.summary for one in grants if one.open and one.summary), "")
     ledger = read_initiative(session, initiative)
     of_year = ledger.total(Measure.GRANTED, year)
     said = f"Insatsägare är {initiative.owner}."
-    if open_data_queries.masked(session).isdisjoint(one.application_id for one in grants):
+    if open_data_queries.get_masked_application_ids(session).isdisjoint(
+        one.application_id for one in grants
+    ):
         whole = format_kronor(ledger.total(Measure.GRANTED))
         said += (
             f" Förbundet har beviljat {format_kronor(of_year)} för {year} och {whole} sammanlagt."
         )
     # Use exactly the figures of the initiative's public page: two periods could be subtracted.
     least = organisation.get_charter(session).smallest_group
-    results = reports.openly(session, own, least=least)
+    results = reports.compute_public_results(session, own, least=least)
     reported = (
         _reported(initiative.id, results)
         if results
@@ -150,13 +153,13 @@ def _initiative(
     return [Chapter("Om insatsen", (*texts, *reported))]
 
 
-def _reported(initiative_id: int, found: reports.SoFar) -> Iterator[str | Table]:
+def _reported(initiative_id: int, found: reports.InitiativeResults) -> Iterator[str | Table]:
     period = f"{format_day(found.since)} till och med {format_day(found.until)}"
     yield f"Insatsägaren har rapporterat från {period}. {found.results.summary()}".strip()
     if found.attended:
-        yield f"Utbildningar och andra aktiviteter har haft {number(found.attended)} deltagare."
+        yield f"Utbildningar och andra aktiviteter har haft {format_count(found.attended)} deltagare."
     counted = tuple(
-        Row(key, COLUMNS[key], (count_cell(value),))
+        Row(key, COLUMNS[key], (build_count_cell(value),))
         for key, value in found.results.whole.items()
         if value != 0
     )

@@ -61,7 +61,7 @@ def compute_results(
 def _add_up(session: Session, year: int, counted: Sequence[Counted], *, exact: bool) -> Results:
     charter = organisation.get_charter(session)
     linked = {link.initiative_id for one in counted for link in one.links if link.initiative_id}
-    opens = initiatives.open_initiatives(session).values() if linked else ()
+    opens = initiatives.map_public_initiatives(session).values() if linked else ()
     return results(
         year,
         surveys=counted,

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session, contains_eager, selectinload
 
 from app.funding.applications.domain import InitiativeDirection
 from app.funding.initiatives.models import Initiative
-from app.funding.initiatives.queries import owned_by
+from app.funding.initiatives.queries import build_owned_filter
 from app.kernel.core import clock
 from app.kernel.database import db
 from app.reporting.surveys.domain import COUNTED, Questionnaire, SurveyState, questions_to
@@ -141,7 +141,7 @@ def to_hand_out(session: Session, person_id: int) -> Sequence[SurveyInvitation]:
         .join(Survey)
         .join(Initiative)
         .where(Survey.state == SurveyState.OPEN, SurveyInvitation.asked.is_(None))
-        .where(owned_by(person_id))
+        .where(build_owned_filter(person_id))
         .options(contains_eager(SurveyInvitation.survey))
         .order_by(SurveyInvitation.id)
     ).all()

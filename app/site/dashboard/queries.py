@@ -26,7 +26,7 @@ from app.association.register.models import Case
 from app.documents.files.models import Stationery
 from app.finance.books.models import Book
 from app.finance.budget.models import BudgetYear, Consultation, ContributionYear
-from app.funding.applications.domain import WRITERS_ACTS
+from app.funding.applications.domain import WRITERS_PRIVATE_ACTIONS
 from app.funding.applications.models import Application
 from app.funding.initiatives.models import Initiative
 from app.funding.payments.models import PaymentRequest
@@ -63,7 +63,7 @@ _UNTOLD = (
     "accounts.change_password",
     "documents.stored",
     "report.saved",
-    *WRITERS_ACTS,  # a draft is its writers' own
+    *WRITERS_PRIVATE_ACTIONS,  # a draft is its writers' own
 )
 
 

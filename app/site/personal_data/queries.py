@@ -21,7 +21,7 @@ from sqlalchemy import (
 from sqlalchemy.orm import Session
 
 from app.association.accounts.models import Person, User
-from app.funding.casework.queries.lists import named_in
+from app.funding.casework.queries.lists import find_contact_entries
 from app.kernel.core.money import format_kronor
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
@@ -213,7 +213,7 @@ def _emails(session: Session, person: Person) -> set[str]:
 
 def _contacts(session: Session, emails: Collection[str], name: str) -> Iterator[Facts]:
     """Yield where an applicant has named the person as a contact."""
-    for application, answers in named_in(session, emails, name=name):
+    for application, answers in find_contact_entries(session, emails, name=name):
         told = [
             (label, domain.WORDS[domain.CONTACT].get(answers[name], answers[name]))
             for name, label in domain.CONTACT_FIELDS.items()

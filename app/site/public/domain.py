@@ -69,7 +69,7 @@ def awards_in(paragraph: Mapping[str, Any], awards: Iterable[Award]) -> list[Awa
     text = _flat(build_search_text(paragraph))
 
     def tells(ore: int) -> bool:
-        return not MASK.search(text) or open_data.amount_stands(ore, text)
+        return not MASK.search(text) or open_data.is_amount_in_text(ore, text)
 
     return [
         one._replace(

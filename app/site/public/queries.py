@@ -22,7 +22,7 @@ from app.funding.applications.domain.changes import TOPIC_WORDS, Topic
 from app.funding.applications.models import Application, Submission
 from app.funding.applications.queries import TOPIC
 from app.funding.rulings.models import ApplicationDecision
-from app.funding.rulings.queries.open_data import goes_on_from_marked
+from app.funding.rulings.queries.open_data import extends_confidential_case
 from app.kernel.database import db
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text import sensitive
@@ -168,7 +168,8 @@ def awards(
         row
         for row in db.fetch_all(session, AwardRow, statement)
         if not (
-            row.change and goes_on_from_marked(session.get_one(Application, row.application_id))
+            row.change
+            and extends_confidential_case(session.get_one(Application, row.application_id))
         )
     ]
 

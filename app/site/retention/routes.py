@@ -65,7 +65,7 @@ def finish_review() -> ViewResponse:
 def document(retention_document: str) -> ViewResponse:
     """Download the retention plan, records description or processing record as Word."""
     paper = (_DOCUMENTS.get(retention_document) or abort(404))(db.session())
-    content = figures.as_word(db.session(), paper)
+    content = figures.render_word(db.session(), paper)
     return download(content, filename=f"{paper.title} {paper.day}.docx", media_type=DOCX)
 
 

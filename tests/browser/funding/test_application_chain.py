@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 
 from app.devtools.seed_applications import SeedInitiative, answers_for
 from app.devtools.seed_minutes_play import one_page_pdf
-from app.funding.applications.domain.tailoring import TailoredForm, section
+from app.funding.applications.domain.tailoring import TailoredForm, find_section
 from app.kernel.mail.outbox import OutboxMessage
 from tests.browser import acts, agenda
 from tests.browser.filling import fill_form
@@ -126,7 +126,7 @@ def draft(fatima):
     fatima.link("Påbörja ansökan", "Påbörja ansökan")
     fatima.choose("Ny insats")
     fatima.press("Påbörja ansökan", "")
-    first = section(TailoredForm(1), "organisation")
+    first = find_section(TailoredForm(1), "organisation")
     if fatima.page.get_by_role("heading", level=1).inner_text() != first.title:
         fatima.link(first.title, first.title)
     fill_form(fatima, answers_for(SEED))

@@ -69,7 +69,7 @@ def kept(app: Any, number: int, key: str) -> Any:
     """Return the stored answers of one part."""
     with app.app_context(), Session(app.extensions["engine"]) as session:
         made = session.get_one(Application, number)
-        return queries.answers(session, made.id).get(key)
+        return queries.get_answers(session, made.id).get(key)
 
 
 @pytest.fixture

@@ -34,7 +34,7 @@ def with_an_initiative(session):
     )
     own = {"actor": actor_for(helena, (Role.DIRECTOR, None)), "application_id": granted.id}
     row = services.begin_agreement(session, **own)
-    terms = replace(services.terms_of(row), our_signatory="Ingrid Sandahl")
+    terms = replace(services.read_terms(row), our_signatory="Ingrid Sandahl")
     services.save_agreement(session, version=row.version_id, terms=terms, **own)
     services.offer_agreement(session, **own)
     signed = {"signed_on": granted.decided_on, "signed_by": SignedBy.ON_PAPER}

@@ -25,7 +25,7 @@ def asked(session: Session) -> None:
     """Create an application sent to the group for opinions, which the region has answered."""
     world = create_world(session, logins=False)
     made = create_application(session, state=ApplicationState.REGISTERED)
-    rounds.assign(
+    rounds.assign_to_group(
         session,
         actor=office(world),
         application_id=made.id,

@@ -14,8 +14,8 @@ from app.finance.books.domain.lines import (
     line_address,
 )
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, period_words, whole_kronor
+from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table, Unit
-from app.funding.figures.domain.showing import number
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text.swedish import format_day
 
@@ -28,7 +28,7 @@ _RESULT = "Årets resultat"
 
 def printed(ore: int | None, href: str = "") -> Cell:
     """Build a table cell showing öre as whole kronor, or a dash for None."""
-    return Cell("–") if ore is None else Cell(number(whole_kronor(ore)), ore, Unit.ORE, href)
+    return Cell("–") if ore is None else Cell(format_count(whole_kronor(ore)), ore, Unit.ORE, href)
 
 
 def exact(ore: int) -> str:

@@ -13,7 +13,7 @@ from app.finance.books.domain.lines import (
 from app.finance.books.domain.outcome import Belonging
 from app.finance.books.domain.parsed import ParsedFile, dimension_of
 from app.funding.applications.domain import InitiativeDirection
-from app.funding.ledger.domain.activities import Activity, project
+from app.funding.ledger.domain.activities import Activity, build_project_activity
 
 _COST_CENTRES = "1"  # the dimension that SIE reserves for them
 
@@ -73,4 +73,4 @@ def _suggest_project(
         return None
     is_structural = cost_lines & {*FRAME_LINES} == {STRUCTURAL}
     direction = InitiativeDirection.STRUCTURAL if is_structural else InitiativeDirection.INDIVIDUAL
-    return project(name, direction=direction)
+    return build_project_activity(name, direction=direction)

@@ -10,8 +10,8 @@ from enum import StrEnum
 from app.association.organisation.domain import PartyType
 from app.finance.books.domain.lines import STATE, member_key
 from app.finance.books.domain.showing import printed
+from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
-from app.funding.figures.domain.showing import number
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import NBSP, format_kronor
 from app.kernel.text import parsing
@@ -140,7 +140,7 @@ def read_key(text: str, basis: Basis) -> int:
 def key_words(key: int, basis: Basis, *, unit: bool = True) -> str:
     """Format a distribution key as "16,75 %" or "74 402 invånare"."""
     if basis is Basis.INHABITANTS:
-        return number(key) + (" invånare" if unit else "")
+        return format_count(key) + (" invånare" if unit else "")
     text = f"{(Decimal(key) * 100 / WHOLE).normalize():f}".replace(".", ",")
     return text + (f"{NBSP}%" if unit else "")
 

@@ -13,7 +13,7 @@ from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET
 from app.finance.budget.forms import ForecastForm, Sent, TieForm
 from app.finance.budget.services import following_up
 from app.finance.ledger.queries import Sources, read_outlook
-from app.funding.figures.services import as_workbook
+from app.funding.figures.services import render_workbook
 from app.funding.ledger.domain import Stage
 from app.funding.ledger.domain.activities import Activity, label_activities
 from app.kernel.core import clock
@@ -171,4 +171,4 @@ def workbook(year: int) -> ViewResponse:
     title, table = f"Budgetuppföljning {year}", found.table()
     remark = " ".join([found.sources, table.remark, money.hindsight(year)]).strip()
     tables = replace(table, caption=title, remark=remark), found.grounds
-    return download_xlsx(as_workbook(title, tables), title)
+    return download_xlsx(render_workbook(title, tables), title)

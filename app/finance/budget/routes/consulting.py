@@ -12,7 +12,7 @@ from app.finance.budget.domain.consulting import STANCE_WORDS, summary
 from app.finance.budget.models import Consultation, MemberView
 from app.finance.budget.services import consulting
 from app.funding.figures.domain.secrecy import mask_names
-from app.funding.figures.services import as_word
+from app.funding.figures.services import render_word
 from app.funding.initiatives.queries import list_secret_names
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -125,7 +125,9 @@ def annex(year: int) -> ViewResponse:
     if found.closed_on and found.annex:
         return download_stored(found.annex)
     paper = documents.views_paper(db.session(), year)
-    return download(as_word(db.session(), paper), filename=f"{paper.title}.docx", media_type=DOCX)
+    return download(
+        render_word(db.session(), paper), filename=f"{paper.title}.docx", media_type=DOCX
+    )
 
 
 def _answers(form: forms.AnswerForm, view: MemberView, actor: Actor | None) -> bool:

@@ -8,7 +8,7 @@ from app.finance.budget import forms, queries, routes
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET, sharing
 from app.finance.budget.models import ContributionYear
 from app.finance.budget.services import contributing
-from app.funding.figures.services import as_workbook
+from app.funding.figures.services import render_workbook
 from app.funding.payments import queries as payments
 from app.funding.payments.domain import GIROS
 from app.kernel.core import clock
@@ -63,7 +63,7 @@ def year(year: int) -> ViewResponse:
 def workbook(year: int) -> ViewResponse:
     """Download a year's contributions as an Excel file."""
     title, table = f"Medlemsbidrag {year}", sharing.table(year, queries.standings(_found(year)))
-    return download_xlsx(as_workbook(title, [table]), title)
+    return download_xlsx(render_workbook(title, [table]), title)
 
 
 @pages.route("/<int:year>/nyckel", methods=GET_POST)
@@ -111,7 +111,7 @@ def ask(year: int) -> ViewResponse:
     standings = [one for one in queries.standings(found) if one.to_request]
     if not standings:
         return redirect_to(".year", year=year)
-    kind, _, giro = (found.giro or payments.own_giro(db.session())).partition(" ")
+    kind, _, giro = (found.giro or payments.get_association_giro(db.session())).partition(" ")
     form = forms.request_form(
         standings,
         queries.addresses(db.session(), money=True),

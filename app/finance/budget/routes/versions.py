@@ -19,7 +19,7 @@ from app.finance.budget.domain import plan as rules
 from app.finance.budget.models import Budget
 from app.finance.budget.services import adopting
 from app.finance.ledger import queries as ledger_queries
-from app.funding.figures.services import as_word, as_workbook
+from app.funding.figures.services import render_word, render_workbook
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import PanelLink, Task
@@ -289,14 +289,16 @@ def workbook(year: int, number: int) -> ViewResponse:
     """Download a budget version as Excel, in a form that can be pasted back."""
     plan = queries.plan_of(db.session(), _version(year, number))
     title = f"Budget {year}, version {number}"
-    return download_xlsx(as_workbook(title, [plan.table]), title)
+    return download_xlsx(render_workbook(title, [plan.table]), title)
 
 
 @pages.get(f"{_ONE}/budget.docx")
 @requires(SEE_BUDGET)
 def word(year: int, number: int) -> ViewResponse:
     """Download a budget version as a Word document."""
-    content = as_word(db.session(), documents.budget_paper(db.session(), _version(year, number)))
+    content = render_word(
+        db.session(), documents.budget_paper(db.session(), _version(year, number))
+    )
     return download(content, filename=f"Budget {year}, version {number}.docx", media_type=DOCX)
 
 

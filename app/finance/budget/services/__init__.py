@@ -17,8 +17,8 @@ from app.finance.budget.domain import plan as rules
 from app.finance.budget.domain.plan import NOTHING, YEARS, Amounts, BudgetItem, BudgetState
 from app.finance.budget.models import Budget, BudgetLine, BudgetYear, OwnForecast
 from app.finance.ledger.queries import committed_by_item
-from app.funding.ledger.domain.activities import project
-from app.funding.payments.domain import refuse_personal_numbers
+from app.funding.ledger.domain.activities import build_project_activity
+from app.funding.payments.domain import require_no_personal_numbers
 from app.funding.rulings.queries import frame as frame_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -84,7 +84,7 @@ def _with_projects(session: Session, amounts: Amounts) -> Amounts:
     def resolve(item: BudgetItem) -> BudgetItem:
         if item.activity or not item.is_initiative:
             return item
-        activity = resolve_activity(session, project(item.name))
+        activity = resolve_activity(session, build_project_activity(item.name))
         set_direction(session, activity, item.line)
         return item._replace(activity=activity)
 
@@ -123,7 +123,7 @@ def _first(session: Session, year: int) -> Amounts:
         BudgetItem(key): tuple(max(whole_kronor(lines.get(key, 0)), 0) * 100 for _ in YEARS)
         for key in rules.budgeted(books.lines(session))
     }
-    frames = {one.year: whole_kronor(one.ore) * 100 for one in frame_queries.frames(session)}
+    frames = {one.year: whole_kronor(one.ore) * 100 for one in frame_queries.list_frames(session)}
     if year in frames:
         found |= {BudgetItem(key): NOTHING for key in FRAME_LINES}
         found[BudgetItem(INDIVIDUAL)] = tuple(frames.get(year + at, frames[year]) for at in YEARS)
@@ -165,7 +165,7 @@ def write(
     year = locked(session, row.year)
     _draft(row)
     before = queries.plan_of(session, row)
-    refuse_personal_numbers(comment=" ".join([comment, *(item.name for item in amounts)]))
+    require_no_personal_numbers(comment=" ".join([comment, *(item.name for item in amounts)]))
     rules.check(amounts, rules.budgeted(before.lines))
     amounts = _with_projects(session, amounts)
     changes = [

@@ -14,7 +14,7 @@ from app.finance.budget.domain.plan import BudgetPlan, BudgetState
 from app.finance.budget.models import Budget, BudgetYear
 from app.finance.budget.services import case_of, locked, log
 from app.finance.budget.services.consulting import close
-from app.funding.figures.services import keep_as_word
+from app.funding.figures.services import store_as_word
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.services import frame
 from app.kernel.core import clock
@@ -50,7 +50,7 @@ def propose(session: Session, *, actor: Actor, row: Budget, version: int, meetin
     case_id = case_of(session, actor, year)
     row.state, row.clause, row.heard = BudgetState.PROPOSED, plan.clause, {}
     paper = documents.budget_paper(session, row)
-    file = keep_as_word(session, paper, actor=actor, filename=f"{paper.title}, förslag.docx")
+    file = store_as_word(session, paper, actor=actor, filename=f"{paper.title}, förslag.docx")
     content = f"Förslag till budget för {row.year}, version {row.number}"
     register.register_record(
         session, actor=actor, case_id=case_id, content=content, file_version_ids=[file.id]
@@ -61,7 +61,7 @@ def propose(session: Session, *, actor: Actor, row: Budget, version: int, meetin
         views = documents.views_paper(session, row.year)
         stands = consulted.closed_on and not queries.since_consulted(session, consulted)
         annex = consulted.annex if stands else None
-        annex = annex or keep_as_word(session, views, actor=actor, filename=f"{views.title}.docx")
+        annex = annex or store_as_word(session, views, actor=actor, filename=f"{views.title}.docx")
         papers.append(MatterPaper(views.title, annex.id))
         said = consulting.summary([one.answer for one in consulted.views])
         background.append(f"Förslaget har varit på samråd. {said}")
@@ -182,7 +182,7 @@ def _set_frame(session: Session, actor: Actor | None, year: int, changed: int) -
 
     ``changed_year`` is the year whose budget has just been adopted or revoked.
     """
-    row, had = queries.latest_until(session, year), frame_queries.frame_of(session, year)
+    row, had = queries.latest_until(session, year), frame_queries.find_frame(session, year)
     plan = queries.plan_of(session, row) if row else None
     if (
         plan
@@ -195,7 +195,7 @@ def _set_frame(session: Session, actor: Actor | None, year: int, changed: int) -
         version = had.version_id if had else 0
         frame.write_frame(session, actor=actor, year=year, ore=ore, source=source, version=version)
     elif had and had.source.startswith((f"Budget {changed},", f"Plan i budget {changed},")):
-        frame.remove_frame(session, actor=actor, found=had)
+        frame.remove_frame(session, actor=actor, frame=had)
 
 
 def freeze(session: Session, *, actor: Actor | None, year: int) -> int | None:

@@ -15,10 +15,10 @@ from app.finance.budget.domain import consulting
 from app.finance.budget.domain.consulting import NEEDS_TEXT, STANCE_WORDS, Answer
 from app.finance.budget.models import BudgetYear, Consultation, MemberView
 from app.finance.budget.services import case_of, locked
-from app.funding.applications.services import keep_text
+from app.funding.applications.services import store_text_file
 from app.funding.figures.domain.exhibits import WholeDocument
-from app.funding.figures.services import keep_as_word
-from app.funding.payments.domain import refuse_personal_numbers
+from app.funding.figures.services import store_as_word
+from app.funding.payments.domain import require_no_personal_numbers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, LimitReached
@@ -64,10 +64,10 @@ def send_out(
         raise DomainError("consultation.no_draft", year=year)
     if due_on < clock.today():
         raise DomainError("consultation.day", field="due_on")
-    refuse_personal_numbers(message=message)
+    require_no_personal_numbers(message=message)
     members, case_id = queries.members(session, year), case_of(session, actor, found)
     paper = (whole_plan(session, year) if whole else None) or documents.budget_paper(session, row)
-    file = keep_as_word(session, paper, actor=actor, filename=f"{paper.title}, för samråd.docx")
+    file = store_as_word(session, paper, actor=actor, filename=f"{paper.title}, för samråd.docx")
     register.register_record(
         session,
         actor=actor,
@@ -157,7 +157,7 @@ def answer(
         raise DomainError("budget.future", field="answered_on")
     if said.answered_on < found.sent_on:
         raise DomainError("consultation.early", field="answered_on", day=found.sent_on)
-    refuse_personal_numbers(text=said.text, answered_by=said.answered_by)
+    require_no_personal_numbers(text=said.text, answered_by=said.answered_by)
     if actor is None:
         try:
             quotas.spend(session, consulting.ANSWERS_BY_LINK, view.token_hash)
@@ -175,7 +175,7 @@ def answer(
         direction=RecordDirection.IN,
         dated=said.answered_on,
         counterpart=view.member.name,
-        file_version_ids=[keep_text(session, actor, title, said.words).id],
+        file_version_ids=[store_text_file(session, actor, title, said.words).id],
     )
     how, stance = "registrerade" if actor else "tog emot", STANCE_WORDS[said.stance].lower()
     did = f"{how} svaret från {view.member.name}: {stance}"
@@ -189,7 +189,7 @@ def close(session: Session, *, actor: Actor | None, found: Consultation) -> None
     year = _open(session, found)
     paper = documents.views_paper(session, found.year)
     name = f"{paper.title}.docx"
-    found.annex = keep_as_word(session, paper, actor=actor, filename=name, after=found.annex)
+    found.annex = store_as_word(session, paper, actor=actor, filename=name, after=found.annex)
     found.closed_on = clock.today()
     register.register_record(
         session,

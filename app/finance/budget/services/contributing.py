@@ -12,7 +12,7 @@ from app.finance.budget import documents, notifications, queries, services
 from app.finance.budget.domain import sharing
 from app.finance.budget.domain.sharing import Basis, EntryKind, Request
 from app.finance.budget.models import Contribution, ContributionEntry, ContributionYear
-from app.funding.payments.domain import account_number, refuse_personal_numbers
+from app.funding.payments.domain import format_giro_account, require_no_personal_numbers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -117,8 +117,8 @@ def request(
         raise DomainError("contribution.nothing")
     if asking.due_on < clock.today():
         raise DomainError("contribution.due", field="due_on")
-    refuse_personal_numbers(message=asking.message)
-    found.giro = account_number(asking.giro_kind, asking.giro)
+    require_no_personal_numbers(message=asking.message)
+    found.giro = format_giro_account(asking.giro_kind, asking.giro)
     rows = [queries.contribution(found, member_id) for member_id in asking.asked]
     for row in rows:
         ore, field = asking.asked[row.member_id][0], f"ore-{row.member_id}"

@@ -11,7 +11,7 @@ from app.finance.budget.services import locked, log
 from app.finance.ledger.domain import LedgerRow
 from app.funding.ledger.domain import Stage
 from app.funding.ledger.domain.activities import Activity
-from app.funding.payments.domain import refuse_personal_numbers
+from app.funding.payments.domain import require_no_personal_numbers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -45,7 +45,7 @@ def expect(
         raise DomainError("forecast.low", field="ore", least=format_kronor(least))
     if not why:
         raise DomainError("forecast.why", field="why")
-    refuse_personal_numbers(why=why)
+    require_no_personal_numbers(why=why)
     if not earlier or (earlier[-1].ore, earlier[-1].why) != (ore, why):
         about = {
             "year": year,

@@ -19,8 +19,8 @@ from app.finance.ledger.domain import (
     names_initiatives,
 )
 from app.finance.ledger.domain.forecast import OVERLAP, add_forecast, find_overlaps
+from app.funding.figures.domain.display import compute_percent
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
-from app.funding.figures.domain.showing import percent
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import Activity
 from app.kernel.core.money import NBSP
@@ -290,7 +290,10 @@ def hindsight(now: Outlook, then: Outlook) -> str:
     if not (now.closed and then.ledger.as_of and expected and outcome):
         return ""
     error = abs(expected - outcome)
-    way = f"{percent(error, abs(outcome))}{NBSP}% för {'hög' if expected > outcome else 'låg'}"
+    way = (
+        f"{compute_percent(error, abs(outcome))}{NBSP}% för "
+        f"{'hög' if expected > outcome else 'låg'}"
+    )
     verdict = f"Prognosen var {rounded(error)} eller {way}." if error else "Prognosen stämde."
     return (
         f"Räknat på det som var känt den {format_day(then.ledger.as_of)} blir prognosen för "

@@ -13,7 +13,7 @@ from app.funding.figures.domain.exhibits import (
     Row,
     RowWeight,
     Table,
-    tables_in,
+    iter_tables,
 )
 from app.funding.figures.domain.prose import ProseField
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
@@ -114,7 +114,7 @@ class Statements:
     @property
     def tables(self) -> tuple[Table, ...]:
         """All tables, including those of charts. Next year's rule LAST compares with them."""
-        return tuple(tables_in(self.chapters.values()))
+        return tuple(iter_tables(self.chapters.values()))
 
 
 IN_KRONOR = "Belopp i kronor"

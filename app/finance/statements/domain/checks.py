@@ -13,9 +13,9 @@ from app.finance.budget.domain.plan import LUMP, is_contribution
 from app.finance.budget.domain.sharing import MemberShare
 from app.finance.ledger.domain.year_end import Reconciliation
 from app.finance.statements.domain import FailedCheck, Frozen, operations
-from app.funding.figures.domain import keeping
+from app.funding.figures.domain import snapshots
+from app.funding.figures.domain.display import compute_percent, format_count
 from app.funding.figures.domain.exhibits import RowWeight, Table
-from app.funding.figures.domain.showing import number, percent
 from app.kernel.core.money import NBSP
 from app.kernel.text.swedish import join_words
 
@@ -209,7 +209,7 @@ def knows_sums(table: Table) -> bool:
 
 def differs_when_rounded(table: Table, round_ore: Callable[[int], int]) -> bool:
     """Say whether rounding makes a printed sum differ from the printed amounts above it."""
-    ore = {row.key: [cell.value for cell in table.cells_of(row)] for row in table.rows}
+    ore = {row.key: [cell.value for cell in table.get_padded_cells(row)] for row in table.rows}
     for whole, *parts in (rows for rows in _totals(table) if rows[0] in ore):
         for column in zip(ore[whole], *(ore[key] for key in parts if key in ore), strict=True):
             printed_sum, *terms = (round_ore(amount or 0) for amount in column)
@@ -286,11 +286,11 @@ def _solidity(cells: Cells) -> Iterator[FailedCheck]:
         equity = cells.value("balance_sheet.equity", place)
         if not (said and assets and assets.value) or said.value is None or equity is None:
             continue
-        counted = percent(equity, assets.value)
+        counted = compute_percent(equity, assets.value)
         if (difference := abs(said.value - counted)) > 1:
             text = (
-                f"”{said.label}” ({said.where}) är {number(said.value)}{NBSP}%, men eget "
-                f"kapital är {number(counted)}{NBSP}% av ”{assets.label}” ({assets.where}). "
+                f"”{said.label}” ({said.where}) är {format_count(said.value)}{NBSP}%, men eget "
+                f"kapital är {format_count(counted)}{NBSP}% av ”{assets.label}” ({assets.where}). "
                 f"Skillnaden är {difference} procentenheter."
             )
             yield FailedCheck(f"ADD:{said.key}:{difference}", "ADD", text, stops=True)
@@ -364,7 +364,7 @@ def overtaken(frozen: Frozen, tables: Sequence[Table]) -> Iterator[FailedCheck]:
     """Yield a warning when books or budget have been changed after a document was frozen."""
     both = {one.key for one in frozen.tables} & {one.key for one in tables}
     then, now = ([one for one in every if one.key in both] for every in (frozen.tables, tables))
-    if captions := keeping.changed(then, now):
+    if captions := snapshots.list_changed_tables(then, now):
         text = (
             f"Dagens siffror är inte desamma som i {frozen.title.lower()}. Det gäller "
             f"{'; '.join(captions)}. {' '.join(moved(then, now))}"
@@ -502,7 +502,7 @@ def large_equity(tables: Iterable[Table], limit: int) -> Iterator[FailedCheck]:
     if (over := equity.value - fees.value * limit // 100) > _HALF_A_KRONA:
         text = (
             f"”{equity.label}” ({equity.where}) är {rounded(equity.value)}, eller "
-            f"{percent(equity.value, fees.value)}{NBSP}% av ”{fees.label}” ({fees.where}), "
+            f"{compute_percent(equity.value, fees.value)}{NBSP}% av ”{fees.label}” ({fees.where}), "
             f"{rounded(fees.value)}. Det är {rounded(over)} över förbundets gräns på "
             f"{limit}{NBSP}%."
         )

@@ -6,10 +6,10 @@ from app.finance.books.domain.outcome import rounded
 from app.finance.statements.domain.checks import LAST_YEAR, Cells
 from app.finance.statements.domain.initiatives import Participation
 from app.finance.statements.domain.operations import DEVIATION
+from app.funding.figures.domain.display import compute_percent, format_count, format_share
 from app.funding.figures.domain.exhibits import Table
-from app.funding.figures.domain.goals import summary
+from app.funding.figures.domain.goals import describe_goals_reached
 from app.funding.figures.domain.prose import ProseField
-from app.funding.figures.domain.showing import number, percent, share
 from app.kernel.core.money import NBSP
 
 # Name, cell and description; each has a twin for last year. Costs are shown as positive.
@@ -60,7 +60,7 @@ def _money(ore: int | None) -> str | None:
 def _share(part: int | None, whole: int | None, of: str = "") -> str | None:
     if part is None or not whole:
         return None
-    return f"{number(percent(part, whole))}{NBSP}% {of}".strip()
+    return f"{format_count(compute_percent(part, whole))}{NBSP}% {of}".strip()
 
 
 def of_books(tables: Iterable[Table]) -> Iterator[ProseField]:
@@ -86,7 +86,7 @@ def of_books(tables: Iterable[Table]) -> Iterator[ProseField]:
     rows = cells.tables["costs"].rows if "costs" in cells.tables else ()
     paid = sum(row.key not in {"unnamed", "total"} and bool(row.cells[0].value) for row in rows)
     words = "Antal insatser med utfall i tabellen Kostnad per insats"
-    yield ProseField("insatser.med_kostnad", words, number(paid) if paid else None)
+    yield ProseField("insatser.med_kostnad", words, format_count(paid) if paid else None)
 
 
 def expected(word: str, ore: Mapping[str, int]) -> Iterator[ProseField]:
@@ -101,16 +101,16 @@ def of_reports(found: Participation | None) -> Iterator[ProseField]:
     whole = found.results.whole if found and found.results.lines else {}
     for name, key, words in _COUNTED:
         value = whole.get(key)
-        yield ProseField(name, words, None if value is None else number(value))
+        yield ProseField(name, words, None if value is None else format_count(value))
     for name, key, among, of, words in _SHARES:
         part, every = whole.get(key), whole.get(among)
         yield ProseField(
-            name, words, share(part, every, of) if part is not None and every else None
+            name, words, format_share(part, every, of) if part is not None and every else None
         )
     initiatives = found.initiatives if found else ()
-    count = number(len(initiatives) + len(found.outside)) if found else None
+    count = format_count(len(initiatives) + len(found.outside)) if found else None
     yield ProseField("insatser", "Antal insatser med överenskommelse i Klubba under året", count)
-    goals = summary([goal for one in initiatives for goal in one.goals])
+    goals = describe_goals_reached([goal for one in initiatives for goal in one.goals])
     yield ProseField("insatser.mal", "Hur många av insatsernas mål som är uppnådda", goals or None)
 
 
@@ -120,7 +120,7 @@ def of_whole_year(tables: Iterable[Table]) -> Iterator[ProseField]:
     staff = cells.value("overview.staff")
     source = "Antal anställda registreras under Ekonomi, Bokföring, Nyckeltal."
     yield ProseField(
-        "anstallda", "Antal anställda", None if staff is None else number(staff), source
+        "anstallda", "Antal anställda", None if staff is None else format_count(staff), source
     )
     for suffix, words, place in (("", "", 0), (".i_fjol", " året innan", LAST_YEAR)):
         ore = _ore(cells, "balance_requirement.total", place)

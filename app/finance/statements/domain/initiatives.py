@@ -6,9 +6,20 @@ from datetime import date
 
 from app.finance.books.domain.outcome import is_year_end
 from app.finance.statements.domain import UNKNOWN, Exhibit, MissingInput
-from app.funding.figures.domain.exhibits import Cell, Chart, Row, RowWeight, Table, count_cell
-from app.funding.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, JudgedGoal, summary
-from app.funding.figures.domain.showing import HIDDEN, is_small, number, reveals_persons, share
+from app.funding.figures.domain.display import (
+    HIDDEN,
+    format_count,
+    format_share,
+    is_small,
+    reveals_persons,
+)
+from app.funding.figures.domain.exhibits import Cell, Chart, Row, RowWeight, Table, build_count_cell
+from app.funding.figures.domain.goals import (
+    VERDICT_MARKS,
+    VERDICT_WORDS,
+    JudgedGoal,
+    describe_goals_reached,
+)
 from app.funding.reports.domain.results import COLUMNS, NOT_PERSONS, Counted, ParticipantResults
 from app.kernel.text.swedish import format_day
 
@@ -55,9 +66,11 @@ def _participants(found: Participation) -> Table:
     last = found.before.results if found.before else None
 
     def cells(line: Counted | None, before: Counted | None) -> tuple[Cell, ...]:
-        own = [count_cell(line[key]) if line else UNKNOWN for key in shown]
+        own = [build_count_cell(line[key]) if line else UNKNOWN for key in shown]
         return (
-            (*own, count_cell(before["participants"]) if before else UNKNOWN) if last else (*own,)
+            (*own, build_count_cell(before["participants"]) if before else UNKNOWN)
+            if last
+            else (*own,)
         )
 
     names = found.before.names if found.before else {one.id: one.name for one in found.initiatives}
@@ -81,7 +94,7 @@ def _participants(found: Participation) -> Table:
 def _charts(results: ParticipantResults) -> Iterator[Chart]:
     for caption, bars in results.charts.items():
         key, word = ("reasons", "Orsak") if bars is results.reasons else ("referrers", "Remittent")
-        rows = tuple(Row(one.label, one.label, (count_cell(one.value),)) for one in bars)
+        rows = tuple(Row(one.label, one.label, (build_count_cell(one.value),)) for one in bars)
         table = Table(key, caption, (word, "Deltagare"), rows)
         yield Chart(table, (0,), f"Staplar för antalet deltagare per {word.lower()}.")
 
@@ -103,7 +116,9 @@ def _result(goal: JudgedGoal, least: int, *, telling: bool) -> str:
     if goal.measure:
         return goal.result
     return (
-        share(goal.value, goal.whole, "").replace("  ", " ") if goal.whole else number(goal.value)
+        format_share(goal.value, goal.whole, "").replace("  ", " ")
+        if goal.whole
+        else format_count(goal.value)
     )
 
 
@@ -124,7 +139,7 @@ def _goals(one: Reported, results: ParticipantResults) -> Table:
         for place, goal in enumerate(one.goals, 1)
     )
     columns = ("Mål", "Målvärde", "Resultat", "Bedömning")
-    remark = f"{summary(one.goals)}. {one.reporting}"
+    remark = f"{describe_goals_reached(one.goals)}. {one.reporting}"
     if any(row.cells[1].text == HIDDEN for row in rows):
         remark += " Ett dolt resultat skulle röja en liten grupp."
     return Table(f"goals-{one.id}", f"Mål för {one.name}", columns, rows, remark)

@@ -12,8 +12,8 @@ from app.finance.budget.domain import plan
 from app.finance.ledger.domain import book_entries
 from app.finance.statements.domain import HEADINGS, UNKNOWN, Column, Item, table, total
 from app.finance.statements.domain.accounts import Books, period, row_key
+from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
-from app.funding.figures.domain.showing import number
 from app.funding.ledger.domain import Entry, Ledger, Measure
 from app.funding.ledger.domain.activities import (
     ADMINISTRATION,
@@ -73,7 +73,9 @@ def overview(years: Sequence[KeyFigures]) -> Table:
     )
     remark = "Soliditet är eget kapital i procent av summa tillgångar."
     money = table("overview", HEADINGS["overview"], items, [*map(_key_column, shown)], remark)
-    staff = (UNKNOWN if one.staff is None else Cell(number(one.staff), one.staff) for one in shown)
+    staff = (
+        UNKNOWN if one.staff is None else Cell(format_count(one.staff), one.staff) for one in shown
+    )
     others = (
         Row("solidity", "Soliditet", tuple(per_cent(one.solidity) for one in shown)),
         Row("staff", "Antal anställda", tuple(staff)),
@@ -82,7 +84,7 @@ def overview(years: Sequence[KeyFigures]) -> Table:
 
 
 def per_cent(value: int | None) -> Cell:
-    return UNKNOWN if value is None else Cell(f"{number(value)}{NBSP}%", value, Unit.PER_CENT)
+    return UNKNOWN if value is None else Cell(f"{format_count(value)}{NBSP}%", value, Unit.PER_CENT)
 
 
 def _for_initiatives(entries: Iterable[Entry]) -> Counter[Activity]:

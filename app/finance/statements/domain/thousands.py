@@ -3,8 +3,8 @@
 from dataclasses import replace
 
 from app.finance.statements.domain import IN_KRONOR, Exhibit, Statements, checks
+from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Chart, RowWeight, Table, Unit
-from app.funding.figures.domain.showing import number
 
 ORE_PER_THOUSAND = 100_000
 ROUNDED = "Beloppen är avrundade till tusental kronor, så en summa kan skilja sig från sina delar."
@@ -46,7 +46,7 @@ def convert_table(table: Table) -> Table:
 def _convert_cell(cell: Cell) -> Cell:
     if cell.unit is not Unit.ORE or cell.value is None:
         return cell
-    return replace(cell, text=number(whole_thousands(cell.value)), unit=Unit.ORE_AS_TKR)
+    return replace(cell, text=format_count(whole_thousands(cell.value)), unit=Unit.ORE_AS_TKR)
 
 
 def _list_ore(table: Table) -> list[int]:

@@ -10,7 +10,7 @@ from typing import Protocol, TypeVar
 
 from app.association.register.domain.wording import format_as_subclause
 from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
-from app.funding.applications.domain.changes import Grant, Line, by_year, difference
+from app.funding.applications.domain.changes import Grant, Line, compute_difference, sum_by_year
 from app.funding.applications.domain.tailoring import Rhythm
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor, sum_by_key
@@ -162,7 +162,7 @@ class ReportDay(Protocol):
         """Whether this is the final report."""
 
 
-class Signed(Protocol):
+class SignedAgreementLike(Protocol):
     """The fields that decide whether an agreement supersedes the initiative's earlier ones."""
 
     @property
@@ -174,29 +174,35 @@ class Signed(Protocol):
         """The date of signing."""
 
 
-A = TypeVar("A", bound=Signed)
+A = TypeVar("A", bound=SignedAgreementLike)
 R = TypeVar("R", bound=ReportDay)
 
 
-def counting(signed: Sequence[A]) -> Sequence[A]:
+def list_effective_agreements(agreements: Sequence[A]) -> Sequence[A]:
     """Return the agreements from the last restating one onwards, given signing order."""
-    return signed[max((at for at, one in enumerate(signed) if one.restates), default=0) :]
+    return agreements[
+        max(
+            (index for index, agreement in enumerate(agreements) if agreement.restates), default=0
+        ) :
+    ]
 
 
-def report_days(signed: Sequence[tuple[Signed, Sequence[R]]]) -> list[R]:
+def merge_report_days(agreements: Sequence[tuple[SignedAgreementLike, Sequence[R]]]) -> list[R]:
     """Merge the report due dates of agreements in signing order, one report per date.
 
     A later final report replaces an earlier one that was not yet due.
     """
-    found: dict[date, R] = {}
-    for agreement, reports in signed:
-        if any(one.final for one in reports):
-            made_by = agreement.signed_on or date.min
-            found = {
-                day: one for day, one in found.items() if not one.final or one.due_on <= made_by
+    reports_by_day: dict[date, R] = {}
+    for agreement, reports in agreements:
+        if any(report.final for report in reports):
+            cutoff = agreement.signed_on or date.min
+            reports_by_day = {
+                day: report
+                for day, report in reports_by_day.items()
+                if not report.final or report.due_on <= cutoff
             }
-        found |= {one.due_on: one for one in reports}
-    return [one for _, one in sorted(found.items())]
+        reports_by_day |= {report.due_on: report for report in reports}
+    return [report for _, report in sorted(reports_by_day.items())]
 
 
 @dataclass(frozen=True, slots=True)
@@ -208,7 +214,7 @@ class GrantedLine:
     ore: int
 
 
-def granted_lines(budgets: Iterable[ApplicationBudget]) -> tuple[GrantedLine, ...]:
+def sum_granted_lines(budgets: Iterable[ApplicationBudget]) -> tuple[GrantedLine, ...]:
     """Sum budgets into one line per cost and year, omitting zero amounts."""
     sums: defaultdict[str, Counter[int]] = defaultdict(Counter)
     for cost in (cost for budget in budgets for cost in budget.costs):
@@ -237,59 +243,61 @@ def cut_payments(
         remaining = cut
         order = [(payment.due_on.year == year, index) for index, payment in enumerate(plan)]
         for _, index in sorted(order, reverse=True):
-            taken = min(remaining, plan[index].ore)
-            plan[index] = PlannedPayment(plan[index].due_on, plan[index].ore - taken)
-            remaining -= taken
+            deducted = min(remaining, plan[index].ore)
+            plan[index] = PlannedPayment(plan[index].due_on, plan[index].ore - deducted)
+            remaining -= deducted
     return [payment for payment in plan if payment.ore]
 
 
-def shortcomings(
-    terms: Terms, *, granted: Mapping[int, int], starts_on: date, goes_on: bool = False
+def check_terms(
+    terms: Terms, *, granted: Mapping[int, int], starts_on: date, continues_earlier: bool = False
 ) -> list[DomainError]:
     """Return the errors that keep an agreement from being offered, each with its field.
 
     ``granted`` is öre by calendar year. With ``continues_earlier``, the agreement needs no reports
     of its own.
     """
-    reports = _report_faults(terms.reports, starts_on) if terms.reports or not goes_on else []
+    report_errors = (
+        _check_reports(terms.reports, starts_on) if terms.reports or not continues_earlier else []
+    )
     return [
-        *_budget_faults(terms.budget, granted),
-        *reports,
-        *_payment_faults(terms.payments, sum(granted.values())),
-        *_signatory_faults(terms),
+        *_check_budget(terms.budget, granted),
+        *report_errors,
+        *_check_payments(terms.payments, sum(granted.values())),
+        *_check_signatories(terms),
     ]
 
 
-def _budget_faults(budget: ApplicationBudget, granted: Mapping[int, int]) -> list[DomainError]:
+def _check_budget(budget: ApplicationBudget, granted: Mapping[int, int]) -> list[DomainError]:
     if any(ore < 0 for cost in budget.costs for ore in cost.amounts.values()):
         return [DomainError("agreement.budget_negative", field="costs")]
     sums = {int(period): ore for period, ore in budget.by_period().items()}
-    found = []
+    errors = []
     for year in sorted({*sums, *granted}):
-        made, given = sums.get(year, 0), granted.get(year, 0)
-        if made and not given:
-            found.append(DomainError("agreement.budget_year_unknown", field="costs", year=year))
-        elif made != given:
-            both = {"sum": format_kronor(made), "granted": format_kronor(given)}
-            found.append(DomainError("agreement.budget_year", field="costs", year=year, **both))
-    return found
+        budgeted_ore, granted_ore = sums.get(year, 0), granted.get(year, 0)
+        if budgeted_ore and not granted_ore:
+            errors.append(DomainError("agreement.budget_year_unknown", field="costs", year=year))
+        elif budgeted_ore != granted_ore:
+            details = {"sum": format_kronor(budgeted_ore), "granted": format_kronor(granted_ore)}
+            errors.append(DomainError("agreement.budget_year", field="costs", year=year, **details))
+    return errors
 
 
-def _report_faults(reports: Sequence[PlannedReport], starts_on: date) -> list[DomainError]:
+def _check_reports(reports: Sequence[PlannedReport], starts_on: date) -> list[DomainError]:
     if not reports:
         return [DomainError("agreement.no_reports", field="reports")]
-    found = []
+    errors = []
     if not any(report.final for report in reports):
-        found.append(DomainError("agreement.no_final_report", field="reports"))
+        errors.append(DomainError("agreement.no_final_report", field="reports"))
     if len({report.due_on for report in reports}) < len(reports):
-        found.append(DomainError("agreement.report_twice", field="reports"))
+        errors.append(DomainError("agreement.report_twice", field="reports"))
     if any(report.due_on < starts_on for report in reports):
         day = starts_on.isoformat()
-        found.append(DomainError("agreement.report_early", field="reports", day=day))
-    return found
+        errors.append(DomainError("agreement.report_early", field="reports", day=day))
+    return errors
 
 
-def _payment_faults(payments: Sequence[PlannedPayment], granted: int) -> list[DomainError]:
+def _check_payments(payments: Sequence[PlannedPayment], granted: int) -> list[DomainError]:
     if any(payment.ore <= 0 for payment in payments):
         return [DomainError("agreement.payment_positive", field="payments")]
     planned = sum(payment.ore for payment in payments)
@@ -299,16 +307,16 @@ def _payment_faults(payments: Sequence[PlannedPayment], granted: int) -> list[Do
     return [DomainError("agreement.payments", field="payments", **details)]
 
 
-def _signatory_faults(terms: Terms) -> list[DomainError]:
-    found = []
+def _check_signatories(terms: Terms) -> list[DomainError]:
+    errors = []
     if not terms.owner_signatory:
-        found.append(DomainError("agreement.no_owner_signatory", field="owner_signatory"))
+        errors.append(DomainError("agreement.no_owner_signatory", field="owner_signatory"))
     if not terms.our_signatory:
-        found.append(DomainError("agreement.no_our_signatory", field="our_signatory"))
-    return found
+        errors.append(DomainError("agreement.no_our_signatory", field="our_signatory"))
+    return errors
 
 
-_MONTHS = {
+_REPORT_MONTHS = {
     Rhythm.HALF_YEAR: (1, 8),
     Rhythm.QUARTER: (1, 4, 7, 10),
     Rhythm.YEAR: (1,),
@@ -316,7 +324,7 @@ _MONTHS = {
 }
 
 
-def usual_reports(
+def build_default_reports(
     starts_on: date, ends_on: date, rhythm: Rhythm = Rhythm.HALF_YEAR
 ) -> tuple[PlannedReport, ...]:
     """Plan interim reports at the call's rhythm, and a final report.
@@ -324,12 +332,17 @@ def usual_reports(
     The final report is due two months after the initiative ends.
     """
     days = [date(year, month, 15) for year in range(starts_on.year, ends_on.year + 2)
-            for month in _MONTHS[rhythm]]  # fmt: skip
-    between = [day for day in days if starts_on + timedelta(days=60) <= day <= ends_on]
-    return (*map(PlannedReport, between), PlannedReport(ends_on + timedelta(days=60), final=True))
+            for month in _REPORT_MONTHS[rhythm]]  # fmt: skip
+    interim_days = [day for day in days if starts_on + timedelta(days=60) <= day <= ends_on]
+    return (
+        *map(PlannedReport, interim_days),
+        PlannedReport(ends_on + timedelta(days=60), final=True),
+    )
 
 
-def usual_payments(granted: Mapping[int, int], starts_on: date) -> tuple[PlannedPayment, ...]:
+def build_default_payments(
+    granted: Mapping[int, int], starts_on: date
+) -> tuple[PlannedPayment, ...]:
     """Plan one payment a year, early in the year but not before the initiative starts."""
     return tuple(
         PlannedPayment(max(starts_on, date(year, 2, 15)), ore)
@@ -337,26 +350,26 @@ def usual_payments(granted: Mapping[int, int], starts_on: date) -> tuple[Planned
     )
 
 
-def changed_budget(budget: ApplicationBudget, after: Grant) -> ApplicationBudget:
+def build_changed_budget(budget: ApplicationBudget, after: Grant) -> ApplicationBudget:
     """Build the full budget after a change; existing costs keep their categories."""
-    kinds = {cost.words: cost.category for cost in budget.costs}
+    category_by_text = {cost.words: cost.category for cost in budget.costs}
     costs = (
         Cost(
-            kinds.get(text, "other"),
+            category_by_text.get(text, "other"),
             text,
             ASSOCIATION,
             {str(year): ore for (name, year), ore in after.lines if name == text},
         )
         for text in after.texts
     )
-    years = by_year(after.amounts)
+    years = sum_by_year(after.amounts)
     return ApplicationBudget(tuple(map(str, years)), tuple(costs), applied=years)
 
 
 _TIME_TO_REPORT = timedelta(days=30)
 
 
-def changed_reports(
+def build_changed_reports(
     reports: Sequence[PlannedReport], before: Grant, after: Grant, *, today: date, rhythm: Rhythm
 ) -> tuple[PlannedReport, ...]:
     """Replan the report dates after a change, with one final report after the new end.
@@ -365,32 +378,41 @@ def changed_reports(
     """
     if (before.starts_on, before.ends_on) == (after.starts_on, after.ends_on):
         return tuple(reports)
-    *usual, final = usual_reports(after.starts_on, after.ends_on, rhythm)
-    kept = {
-        one.due_on
-        for one in reports
-        if one.due_on > after.starts_on
-        and (one.due_on <= today or (not one.final and one.due_on <= after.ends_on))
+    *default_reports, final = build_default_reports(after.starts_on, after.ends_on, rhythm)
+    kept_days = {
+        report.due_on
+        for report in reports
+        if report.due_on > after.starts_on
+        and (report.due_on <= today or (not report.final and report.due_on <= after.ends_on))
     }
-    added = {one.due_on for one in usual if one.due_on > max(before.ends_on, today)}
-    last = max(final.due_on, today + _TIME_TO_REPORT)
-    return (*map(PlannedReport, sorted(kept | added)), PlannedReport(last, final=True))
+    added_days = {
+        report.due_on for report in default_reports if report.due_on > max(before.ends_on, today)
+    }
+    final_due_on = max(final.due_on, today + _TIME_TO_REPORT)
+    return (
+        *map(PlannedReport, sorted(kept_days | added_days)),
+        PlannedReport(final_due_on, final=True),
+    )
 
 
-def changed_payments(
+def build_changed_payments(
     payments: Sequence[PlannedPayment], before: Grant, after: Grant, *, today: date
 ) -> tuple[PlannedPayment, ...]:
     """Replan the payments after a change, so that they add up to the new total.
 
     A year's decrease comes off its own last payments first; an increase becomes a new payment.
     """
-    moved = by_year(difference(before, after))
-    kept = cut_payments(payments, {year: -ore for year, ore in moved.items() if ore < 0})
-    plan = sum_by_key((payment.due_on, payment.ore) for payment in kept)
-    more = {year: ore for year, ore in moved.items() if ore > 0}
-    for one in usual_payments(more, max(today, after.starts_on)):
-        plan[min(one.due_on, max(today, after.ends_on))] += one.ore
-    first = after.starts_on if after.starts_on > before.starts_on else date.min
-    last = max(today, after.ends_on) if after.ends_on < before.ends_on else date.max
-    inside_time = sum_by_key((min(max(day, first), last), ore) for day, ore in plan.items())
-    return tuple(PlannedPayment(day, ore) for day, ore in sorted(inside_time.items()) if ore)
+    change_by_year = sum_by_year(compute_difference(before, after))
+    reduced_payments = cut_payments(
+        payments, {year: -ore for year, ore in change_by_year.items() if ore < 0}
+    )
+    plan = sum_by_key((payment.due_on, payment.ore) for payment in reduced_payments)
+    increases = {year: ore for year, ore in change_by_year.items() if ore > 0}
+    for payment in build_default_payments(increases, max(today, after.starts_on)):
+        plan[min(payment.due_on, max(today, after.ends_on))] += payment.ore
+    earliest_day = after.starts_on if after.starts_on > before.starts_on else date.min
+    latest_day = max(today, after.ends_on) if after.ends_on < before.ends_on else date.max
+    clamped_plan = sum_by_key(
+        (min(max(day, earliest_day), latest_day), ore) for day, ore in plan.items()
+    )
+    return tuple(PlannedPayment(day, ore) for day, ore in sorted(clamped_plan.items()) if ore)

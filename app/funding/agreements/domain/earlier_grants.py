@@ -43,8 +43,8 @@ class EarlierGrant:
         cost = budget.Cost("other", ruling_domain.WHOLE_AMOUNT, budget.ASSOCIATION, amounts)
         return domain.Terms(
             budget=budget.ApplicationBudget(tuple(amounts), (cost,), applied=years),
-            reports=domain.usual_reports(self.starts_on, self.ends_on),
-            payments=domain.usual_payments(years, self.starts_on),
+            reports=domain.build_default_reports(self.starts_on, self.ends_on),
+            payments=domain.build_default_payments(years, self.starts_on),
             # The starting text for the agreement on a later change.
             terms=domain.USUAL_TERMS,
         )

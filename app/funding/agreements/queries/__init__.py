@@ -11,11 +11,11 @@ from app.funding.agreements.models import Agreement, AgreementReport
 from app.funding.applications import domain as application_domain
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
-from app.funding.applications.queries import chain
+from app.funding.applications.queries import list_application_chain
 from app.kernel.database.audit_log import StateChange
 
 
-def last_signatory(session: Session) -> str:
+def get_last_signatory(session: Session) -> str:
     """Return the association's signatory on the latest signed agreement, or ""."""
     signed = select(Agreement.our_signatory).where(
         Agreement.signed_on.is_not(None), Agreement.our_signatory != ""
@@ -24,7 +24,7 @@ def last_signatory(session: Session) -> str:
     return session.scalar(latest) or ""
 
 
-def agreement(session: Session, application_id: int) -> Agreement | None:
+def find_agreement(session: Session, application_id: int) -> Agreement | None:
     """Return the application's agreement, unless there is none or it was given up."""
     return session.scalar(
         select(Agreement)
@@ -41,21 +41,21 @@ def agreement(session: Session, application_id: int) -> Agreement | None:
     )
 
 
-def last_agreement_number(session: Session, application_id: int) -> int:
+def get_last_agreement_number(session: Session, application_id: int) -> int:
     """Return the number of the latest agreement, given up or not; 0 before the first."""
     last = select(func.max(Agreement.number)).filter_by(application_id=application_id)
     return session.scalar(last) or 0
 
 
-def last_report_before(session: Session, application: Application) -> date | None:
+def find_last_earlier_report_day(session: Session, application: Application) -> date | None:
     """Return the last report due date in the agreements that an application continues."""
-    earlier = []
-    for one in chain(session, application)[1:]:
-        earlier.append(one.id)
-        if one.topic:  # its agreement took the place of those before it
+    earlier_ids = []
+    for earlier_application in list_application_chain(session, application)[1:]:
+        earlier_ids.append(earlier_application.id)
+        if earlier_application.topic:  # its agreement took the place of those before it
             break
-    days = select(func.max(AgreementReport.due_on)).join_from(AgreementReport, Agreement)
-    return session.scalar(days.where(Agreement.application_id.in_(earlier)))
+    last_day_query = select(func.max(AgreementReport.due_on)).join_from(AgreementReport, Agreement)
+    return session.scalar(last_day_query.where(Agreement.application_id.in_(earlier_ids)))
 
 
 def list_changes_under_way(
@@ -88,12 +88,12 @@ def list_draft_changes(session: Session, application_ids: Sequence[int]) -> Sequ
     ).all()
 
 
-def find_offered_at(session: Session, row: Agreement) -> datetime | None:
+def find_offered_at(session: Session, agreement: Agreement) -> datetime | None:
     """Return when an agreement was last offered for signing."""
     return session.scalar(
         select(func.max(StateChange.at)).where(
             StateChange.subject_type == Agreement.__tablename__,
-            StateChange.subject_id == row.id,
+            StateChange.subject_id == agreement.id,
             StateChange.event == AgreementEvent.OFFER,
         )
     )

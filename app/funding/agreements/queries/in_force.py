@@ -10,11 +10,11 @@ from app.funding.agreements import domain
 from app.funding.agreements.queries import list_changes_under_way
 from app.funding.applications import queries
 from app.funding.applications.domain import WriterPart, changes
-from app.funding.applications.domain.budget import ApplicationBudget, budget_of
-from app.funding.applications.domain.changes import STILL_CHANGED, Change, Grant, Line, Topic
+from app.funding.applications.domain.budget import ApplicationBudget, read_budget
+from app.funding.applications.domain.changes import CHANGE_GRACE_PERIOD, Change, Grant, Line, Topic
 from app.funding.applications.models import Application, Collaborator
 from app.funding.initiatives import queries as initiatives
-from app.funding.initiatives.domain import OVER, InitiativeState
+from app.funding.initiatives.domain import FINISHED_STATES, InitiativeState
 from app.funding.initiatives.models import Initiative
 from app.funding.payments import queries as payments
 from app.funding.reports import queries as reports
@@ -46,81 +46,109 @@ class InForce:
 
     def moved_since(self, change: Change) -> dict[Line, int]:
         """Return the öre per line that the office has moved since the change was begun."""
-        found = Counter(self.moved)
-        found.subtract(dict(change.moved))
-        return {line: ore for line, ore in found.items() if ore}
+        moves = Counter(self.moved)
+        moves.subtract(dict(change.moved))
+        return {line: ore for line, ore in moves.items() if ore}
 
-    def least(self, change: Change, after: Grant) -> dict[Line, int]:
+    def compute_minimum_amounts(self, change: Change, after: Grant) -> dict[Line, int]:
         """Compute the least öre each line must keep, allowing for the office's later moves."""
-        late = self.moved_since(change)
+        late_moves = self.moved_since(change)
         advances = Counter(self.paid) - Counter(self.released)
-        found = Counter(changes.following(advances, change.before.plus(late), after.plus(late)))
+        minimums = Counter(
+            changes.reallocate_advances(
+                advances, change.before.plus(late_moves), after.plus(late_moves)
+            )
+        )
         # Released money cannot be moved. Ending the initiative replaces a release on an unpaid
         # line.
-        ends = change.topic in {Topic.END, Topic.CANCEL}
-        found.update(
-            {line: ore for line, ore in self.released.items() if line in self.paid or not ends}
+        ends_initiative = change.topic in {Topic.END, Topic.CANCEL}
+        minimums.update(
+            {
+                line: ore
+                for line, ore in self.released.items()
+                if line in self.paid or not ends_initiative
+            }
         )
-        found.subtract(late)
-        return found
+        minimums.subtract(late_moves)
+        return minimums
 
     def is_written_by(self, actor: Actor) -> bool:
         """Return whether the actor is one of the owner's writers, not just a commenter."""
-        writing = (one for one in self.people if one.part is not WriterPart.COMMENT)
-        return any(one.person_id == actor.person_id for one in writing)
+        writers = (
+            collaborator
+            for collaborator in self.people
+            if collaborator.part is not WriterPart.COMMENT
+        )
+        return any(collaborator.person_id == actor.person_id for collaborator in writers)
 
 
-def in_force(session: Session, application: Application) -> InForce | None:
+def find_in_force_in_chain(session: Session, application: Application) -> InForce | None:
     """Return the current terms of the initiative an application belongs to or continues."""
-    for earlier in queries.chain(session, application):
-        if now := find_in_force(session, earlier.id):
-            return now
+    for earlier in queries.list_application_chain(session, application):
+        if current := find_in_force(session, earlier.id):
+            return current
     return None
 
 
 def find_in_force(session: Session, application_id: int) -> InForce | None:
     """Return the current terms of the application's own initiative, or None. Memoized."""
-    found = initiatives.initiative_of(session, application_id)
-    if found is None:
+    initiative = initiatives.find_initiative_for_application(session, application_id)
+    if initiative is None:
         return None
-    return db.memoize(session, f"in force {found.id}", lambda: _build_in_force(session, found))
-
-
-def _build_in_force(session: Session, found: Initiative) -> InForce:
-    signed = initiatives.list_signed_agreements(session, found)
-    lines = tuple(
-        ((one.text, one.year), one.ore) for one in initiatives.granted_lines(session, found)
+    return db.memoize(
+        session, f"in force {initiative.id}", lambda: _build_in_force(session, initiative)
     )
-    number = initiatives.owners_application(found).organisation_number
-    paid = _without_zeros(payments.committed_by_line(session, found))
-    moves = _without_zeros(payments.moved_by_line(session, found))
-    used = _without_zeros(reports.used_so_far(session, found))
-    released = _without_zeros(payments.released_by_line(session, found))
+
+
+def _build_in_force(session: Session, initiative: Initiative) -> InForce:
+    agreements = initiatives.list_signed_agreements(session, initiative)
+    lines = tuple(
+        ((line.text, line.year), line.ore)
+        for line in initiatives.list_granted_lines(session, initiative)
+    )
+    organisation_number = initiatives.get_current_owner_application(initiative).organisation_number
+    paid = _without_zeros(payments.map_committed_by_line(session, initiative))
+    moves = _without_zeros(payments.map_moved_by_line(session, initiative))
+    used = _without_zeros(reports.map_used_so_far(session, initiative))
+    released = _without_zeros(payments.map_released_by_line(session, initiative))
     return InForce(
-        grant=Grant(found.owner, number, found.starts_on, found.ends_on, lines).plus(moves),
+        grant=Grant(
+            initiative.owner, organisation_number, initiative.starts_on, initiative.ends_on, lines
+        ).plus(moves),
         terms=domain.Terms(
             budget=ApplicationBudget(
-                costs=tuple(c for one in signed for c in budget_of(one.budget).costs)
+                costs=tuple(
+                    cost for agreement in agreements for cost in read_budget(agreement.budget).costs
+                )
             ),
             reports=tuple(
-                domain.PlannedReport(one.due_on, one.final)
-                for one in initiatives.report_days(session, found)
+                domain.PlannedReport(report.due_on, report.final)
+                for report in initiatives.list_initiative_report_days(session, initiative)
             ),
             payments=tuple(
-                domain.PlannedPayment(p.due_on, p.ore)
-                for p in initiatives.planned_payments(session, found)
+                domain.PlannedPayment(payment.due_on, payment.ore)
+                for payment in initiatives.list_planned_payments(session, initiative)
             ),
-            terms="\n\n".join(dict.fromkeys(p for one in signed for p in one.terms.split("\n\n"))),
-            our_signatory=signed[-1].our_signatory,
+            terms="\n\n".join(
+                dict.fromkeys(
+                    paragraph
+                    for agreement in agreements
+                    for paragraph in agreement.terms.split("\n\n")
+                )
+            ),
+            our_signatory=agreements[-1].our_signatory,
         ),
         paid=paid,
         moved=moves,
         used=used,
         released=released,
-        applications=[found.application, *(one.application for one in found.extensions)],
-        people=initiatives.owner_side(session, found),
-        begun=found.state is not InitiativeState.AGREED or bool(used),
-        over=found.state in OVER,
+        applications=[
+            initiative.application,
+            *(extension.application for extension in initiative.extensions),
+        ],
+        people=initiatives.list_owner_side(session, initiative),
+        begun=initiative.state is not InitiativeState.AGREED or bool(used),
+        over=initiative.state in FINISHED_STATES,
     )
 
 
@@ -128,24 +156,30 @@ def _without_zeros(amounts: Mapping[Line, int]) -> dict[Line, int]:
     return {line: ore for line, ore in amounts.items() if ore}
 
 
-def replaced_by(session: Session, application: Application) -> Application | None:
+def find_replacing_change(session: Session, application: Application) -> Application | None:
     """Return the latest change whose agreement has replaced this application's."""
-    now = in_force(session, application)
-    later = [one for one in (now.applications if now else ()) if one.id > application.id]
-    return next((one for one in reversed(later) if one.topic), None)
+    current = find_in_force_in_chain(session, application)
+    later = [
+        other for other in (current.applications if current else ()) if other.id > application.id
+    ]
+    return next((other for other in reversed(later) if other.topic), None)
 
 
-def obstacle(session: Session, earlier: Application, now: InForce | None) -> DomainError | None:
+def check_change_allowed(
+    session: Session, earlier: Application, current: InForce | None
+) -> DomainError | None:
     """Return the error that blocks beginning or submitting a change today, or None.
 
     One change is handled at a time, so that its baseline is still valid when it is signed.
     """
-    if now.over if now else earlier.declined_on:
+    if current.over if current else earlier.declined_on:
         return DomainError("change.over")
-    ends_on = now.grant.ends_on if now else earlier.ends_on
-    if ends_on and ends_on < clock.today() - STILL_CHANGED:
+    ends_on = current.grant.ends_on if current else earlier.ends_on
+    if ends_on and ends_on < clock.today() - CHANGE_GRACE_PERIOD:
         return DomainError("change.too_late", day=ends_on.isoformat())
-    signed_ids = [one.id for one in (now.applications if now else [earlier])]
+    signed_ids = [
+        application.id for application in (current.applications if current else [earlier])
+    ]
     for other in list_changes_under_way(session, signed_ids):
         return DomainError("change.under_way", number=other.case and other.case.number)
     return None

@@ -92,27 +92,27 @@ class ApplicationFacts:
     paragraph_attested: bool = False
 
 
-def _complete(facts: ApplicationFacts) -> str | None:
+def _guard_complete(facts: ApplicationFacts) -> str | None:
     return "application.incomplete" if facts.missing else None
 
 
-def _in_time(facts: ApplicationFacts) -> str | None:
+def _guard_in_time(facts: ApplicationFacts) -> str | None:
     return "application.after_last_day" if facts.after_last_day else None
 
 
-def _nothing_asked(facts: ApplicationFacts) -> str | None:
+def _guard_no_open_completion(facts: ApplicationFacts) -> str | None:
     return "application.completion_open" if facts.completion_open else None
 
 
-def _opinions_in(facts: ApplicationFacts) -> str | None:
+def _guard_no_open_opinions(facts: ApplicationFacts) -> str | None:
     return "application.opinions_open" if facts.opinions_open else None
 
 
-def _proposed(facts: ApplicationFacts) -> str | None:
+def _guard_has_proposal(facts: ApplicationFacts) -> str | None:
     return None if facts.proposal_made else "application.no_proposal"
 
 
-def _attested(facts: ApplicationFacts) -> str | None:
+def _guard_attested(facts: ApplicationFacts) -> str | None:
     """Refuse an outcome unless its § is attested (rule DEC)."""
     return None if facts.paragraph_attested else "application.not_attested"
 
@@ -124,38 +124,46 @@ APPLICATION_MACHINE: StateMachine[ApplicationState, ApplicationEvent, Applicatio
         "application",
         ApplicationState.DRAFT,
         [
-            Transition(_S.DRAFT, _E.SUBMIT, _S.SUBMITTED, (_complete, _in_time)),
+            Transition(_S.DRAFT, _E.SUBMIT, _S.SUBMITTED, (_guard_complete, _guard_in_time)),
             Transition(_S.DRAFT, _E.WITHDRAW, _S.WITHDRAWN),
-            Transition(_S.SUBMITTED, _E.REGISTER, _S.REGISTERED, (_nothing_asked,)),
+            Transition(_S.SUBMITTED, _E.REGISTER, _S.REGISTERED, (_guard_no_open_completion,)),
             Transition(_S.SUBMITTED, _E.WITHDRAW, _S.WITHDRAWN),
             Transition(_S.SUBMITTED, _E.DISMISS, _S.DISMISSED),
-            Transition(_S.REGISTERED, _E.PREPARE, _S.IN_PREPARATION, (_nothing_asked,)),
-            Transition(_S.REGISTERED, _E.MAKE_READY, _S.READY_FOR_BOARD, (_nothing_asked,)),
+            Transition(_S.REGISTERED, _E.PREPARE, _S.IN_PREPARATION, (_guard_no_open_completion,)),
+            Transition(
+                _S.REGISTERED, _E.MAKE_READY, _S.READY_FOR_BOARD, (_guard_no_open_completion,)
+            ),
             Transition(_S.REGISTERED, _E.WITHDRAW, _S.WITHDRAWN),
             Transition(_S.REGISTERED, _E.DISMISS, _S.DISMISSED),
             Transition(
-                _S.IN_PREPARATION, _E.MAKE_READY, _S.READY_FOR_BOARD, (_nothing_asked, _opinions_in)
+                _S.IN_PREPARATION,
+                _E.MAKE_READY,
+                _S.READY_FOR_BOARD,
+                (_guard_no_open_completion, _guard_no_open_opinions),
             ),
             Transition(_S.IN_PREPARATION, _E.WITHDRAW, _S.WITHDRAWN),
             Transition(_S.IN_PREPARATION, _E.DISMISS, _S.DISMISSED),
             Transition(_S.READY_FOR_BOARD, _E.TAKE_BACK, _S.IN_PREPARATION),
             Transition(
-                _S.READY_FOR_BOARD, _E.PUT_ON_AGENDA, _S.ON_AGENDA, (_nothing_asked, _proposed)
+                _S.READY_FOR_BOARD,
+                _E.PUT_ON_AGENDA,
+                _S.ON_AGENDA,
+                (_guard_no_open_completion, _guard_has_proposal),
             ),
             Transition(_S.READY_FOR_BOARD, _E.WITHDRAW, _S.WITHDRAWN),
             Transition(_S.READY_FOR_BOARD, _E.DISMISS, _S.DISMISSED),
             Transition(_S.ON_AGENDA, _E.TAKE_OFF_AGENDA, _S.READY_FOR_BOARD),
-            Transition(_S.ON_AGENDA, _E.DECIDE, _S.DECIDED, (_attested,)),
-            Transition(_S.ON_AGENDA, _E.REFER_BACK, _S.REGISTERED, (_attested,)),
-            Transition(_S.ON_AGENDA, _E.TABLE, _S.READY_FOR_BOARD, (_attested,)),
+            Transition(_S.ON_AGENDA, _E.DECIDE, _S.DECIDED, (_guard_attested,)),
+            Transition(_S.ON_AGENDA, _E.REFER_BACK, _S.REGISTERED, (_guard_attested,)),
+            Transition(_S.ON_AGENDA, _E.TABLE, _S.READY_FOR_BOARD, (_guard_attested,)),
             Transition(_S.ON_AGENDA, _E.WITHDRAW, _S.WITHDRAWN),
             Transition(_S.DECIDED, _E.CLOSE, _S.CLOSED),
             # A decision in effect is replaced by another.
-            Transition(_S.CLOSED, _E.REVISE, _S.DECIDED, (_attested,)),
-            Transition(_S.REGISTERED, _E.REVISE, _S.DECIDED, (_attested,)),
-            Transition(_S.READY_FOR_BOARD, _E.REVISE, _S.DECIDED, (_attested,)),
-            Transition(_S.DECIDED, _E.REFER_BACK, _S.REGISTERED, (_attested,)),
-            Transition(_S.DECIDED, _E.TABLE, _S.READY_FOR_BOARD, (_attested,)),
+            Transition(_S.CLOSED, _E.REVISE, _S.DECIDED, (_guard_attested,)),
+            Transition(_S.REGISTERED, _E.REVISE, _S.DECIDED, (_guard_attested,)),
+            Transition(_S.READY_FOR_BOARD, _E.REVISE, _S.DECIDED, (_guard_attested,)),
+            Transition(_S.DECIDED, _E.REFER_BACK, _S.REGISTERED, (_guard_attested,)),
+            Transition(_S.DECIDED, _E.TABLE, _S.READY_FOR_BOARD, (_guard_attested,)),
         ],
     )
 )
@@ -216,7 +224,7 @@ GRANTED = frozenset({ApplicationOutcome.GRANTED, ApplicationOutcome.GRANTED_IN_P
 DECLINED_WORD = "Sökanden har avstått"
 
 
-def applicants_word(
+def get_applicant_status_label(
     state: ApplicationState,
     *,
     completion_open: bool = False,
@@ -308,7 +316,7 @@ class DecisionKind(StrEnum):
 
 
 # The board may read an application once it is on an agenda.
-BOARD_SEES = frozenset(
+BOARD_VISIBLE_STATES = frozenset(
     {ApplicationState.ON_AGENDA, ApplicationState.DECIDED, ApplicationState.CLOSED}
 )
 
@@ -338,10 +346,10 @@ class Access:
     @property
     def can_be_written(self) -> bool:
         """Whether the applicant's answers can be edited now."""
-        draft = self.state is ApplicationState.DRAFT
-        return draft or (self.completion_open and self.state in PENDING)
+        is_draft = self.state is ApplicationState.DRAFT
+        return is_draft or (self.completion_open and self.state in PENDING)
 
-    def opens(self, key: str) -> bool:
+    def can_edit_page(self, key: str) -> bool:
         """Return whether a form page is editable: any in a draft, later only if asked for.
 
         The attachments are the page "files".
@@ -351,7 +359,7 @@ class Access:
         return self.can_be_written and key in self.asked
 
 
-WRITING = (
+WRITING_ACTIONS = (
     "application.draft_created",
     "application.section_saved",
     "application.form_brought_in",
@@ -364,10 +372,10 @@ WRITING = (
     "application.remove_collaborator",
     "application.restored",
 )
-WRITERS_ACTS = (*WRITING, "application.commented", "application.comment_settled")
+WRITERS_PRIVATE_ACTIONS = (*WRITING_ACTIONS, "application.commented", "application.comment_settled")
 """What those who write do among themselves: no page of others tells of it."""
 
 
-def cited(label: str, decided_on: date | None) -> str:
+def cite_decision(label: str, decided_on: date | None) -> str:
     """Format "§ 5, 2025-02-14"; an imported decision may lack its date."""
     return f"{label}, {decided_on}" if decided_on else label

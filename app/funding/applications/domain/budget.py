@@ -14,10 +14,10 @@ from app.funding.applications.domain.form import (
     COST_CATEGORIES,
     Answers,
     Column,
+    DisplayTable,
     Shown,
-    ShownTable,
 )
-from app.funding.applications.domain.refusals import Lack, error, warning
+from app.funding.applications.domain.refusals import FormProblem, build_error, build_warning
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text.cleaning import fold_for_search
 
@@ -48,7 +48,7 @@ class Cost:
     @property
     def words(self) -> str:
         """The cost's own text, or else its category label."""
-        return self.text or category_words(self.category)
+        return self.text or get_category_label(self.category)
 
     @property
     def total(self) -> int:
@@ -87,12 +87,14 @@ class ApplicationBudget:
     @property
     def total_financing(self) -> int:
         """The other financiers' contributions plus the amount applied for, in öre."""
-        return sum(one.ore for one in self.financing) + self.total_applied
+        return sum(contribution.ore for contribution in self.financing) + self.total_applied
 
     @property
     def is_all_ours(self) -> bool:
         """Whether the whole cost is applied for and no row names a financier."""
-        return self.total_cost == self.total_applied and not any(c.financier for c in self.costs)
+        return self.total_cost == self.total_applied and not any(
+            cost.financier for cost in self.costs
+        )
 
     def by_period(self) -> dict[str, int]:
         """Return the costs of each period in öre."""
@@ -107,11 +109,11 @@ class ApplicationBudget:
         return {name: sums[name] for name in [*COST_CATEGORIES, *sums] if sums[name]}
 
 
-def budget_of(answers: Mapping[str, Any] | None) -> ApplicationBudget:
+def read_budget(answers: Mapping[str, Any] | None) -> ApplicationBudget:
     """Convert the budget section's stored answers to an ApplicationBudget."""
-    found = answers or {}
+    budget_answers = answers or {}
     return ApplicationBudget(
-        periods=tuple(found.get("periods") or ()),
+        periods=tuple(budget_answers.get("periods") or ()),
         costs=tuple(
             Cost(
                 category=row["category"],
@@ -119,22 +121,22 @@ def budget_of(answers: Mapping[str, Any] | None) -> ApplicationBudget:
                 financier=row.get("financier") or TOGETHER,
                 amounts=row.get("amounts") or {},
             )
-            for row in found.get("costs") or ()
+            for row in budget_answers.get("costs") or ()
         ),
         financing=tuple(
             Financing(row["financier"], row["form"], row["ore"])
-            for row in found.get("financing") or ()
+            for row in budget_answers.get("financing") or ()
         ),
-        applied={int(year): ore for year, ore in (found.get("applied") or {}).items()},
+        applied={int(year): ore for year, ore in (budget_answers.get("applied") or {}).items()},
     )
 
 
-def answers_of(budget: ApplicationBudget) -> dict[str, Any]:
-    """Convert a budget to the section's stored answers; the inverse of ``read_budget``."""
+def serialize_budget(budget: ApplicationBudget) -> dict[str, Any]:
+    """Convert a budget to the section's stored answers; the inverse of ``parse_budget``."""
     return {
         "periods": list(budget.periods),
         "costs": [asdict(cost) for cost in budget.costs],
-        "financing": [asdict(one) for one in budget.financing],
+        "financing": [asdict(contribution) for contribution in budget.financing],
         "applied": {str(year): ore for year, ore in sorted(budget.applied.items())},
     }
 
@@ -142,27 +144,27 @@ def answers_of(budget: ApplicationBudget) -> dict[str, Any]:
 DISAGREES = "budget.disagrees"
 
 
-def lacks(answers: Answers | None, initiative: Answers) -> Iterator[Lack]:
+def check_budget(answers: Answers | None, initiative: Answers) -> Iterator[FormProblem]:
     """Yield the budget's errors and warnings; years must fall in the initiative's period.
 
     An extension or change may ask for only more time or other content, with no money.
     """
-    budget = budget_of(answers)
-    goes_on = initiative.get("kind") in INHERITING
-    if goes_on:
-        yield _new_money(budget)
-    if not budget.total_cost and (budget.total_applied or not goes_on):
+    budget = read_budget(answers)
+    continues_initiative = initiative.get("kind") in INHERITING
+    if continues_initiative:
+        yield _build_new_money_warning(budget)
+    if not budget.total_cost and (budget.total_applied or not continues_initiative):
         text = "Fyll i vad insatsen kostar."
-        yield error(BUDGET, "costs", "budget.no_costs", text)
-    if not budget.total_applied and not goes_on:
+        yield build_error(BUDGET, "costs", "budget.no_costs", text)
+    if not budget.total_applied and not continues_initiative:
         text = "Fyll i vad ni söker av förbundet, år för år."
-        yield error(BUDGET, "applied", "budget.nothing_applied", text)
-    if difference := disagreement(budget):
-        yield error(BUDGET, "financing", DISAGREES, difference)
-    yield from _years(budget, initiative)
+        yield build_error(BUDGET, "applied", "budget.nothing_applied", text)
+    if difference := describe_imbalance(budget):
+        yield build_error(BUDGET, "financing", DISAGREES, difference)
+    yield from _check_years_in_period(budget, initiative)
 
 
-def _new_money(budget: ApplicationBudget) -> Lack:
+def _build_new_money_warning(budget: ApplicationBudget) -> FormProblem:
     if budget.total_applied:
         text = (
             f"Ni söker {format_kronor(budget.total_applied)} till, "
@@ -170,86 +172,91 @@ def _new_money(budget: ApplicationBudget) -> Lack:
         )
     else:
         text = "Ni söker inga nya medel. Fyll i budgeten om ni behöver mer än det beviljade."
-    return warning(BUDGET, "applied", "budget.new_money", text)
+    return build_warning(BUDGET, "applied", "budget.new_money", text)
 
 
-def disagreement(budget: ApplicationBudget) -> str:
+def describe_imbalance(budget: ApplicationBudget) -> str:
     """Describe by how much costs and financing differ; empty when they balance."""
     difference = budget.total_cost - budget.total_financing
     if not difference:
         return ""
     costs, financing = format_kronor(budget.total_cost), format_kronor(budget.total_financing)
-    way = "mindre" if difference > 0 else "mer"
+    direction = "mindre" if difference > 0 else "mer"
     return (
         f"Kostnaderna är {costs} och finansieringen {financing}. Finansieringen är "
-        f"{format_kronor(abs(difference))} {way} än kostnaderna."
+        f"{format_kronor(abs(difference))} {direction} än kostnaderna."
     )
 
 
-def _years(budget: ApplicationBudget, initiative: Answers) -> Iterator[Lack]:
-    first, last = initiative.get("starts_on"), initiative.get("ends_on")
-    if not first or not last:
+def _check_years_in_period(budget: ApplicationBudget, initiative: Answers) -> Iterator[FormProblem]:
+    starts_on, ends_on = initiative.get("starts_on"), initiative.get("ends_on")
+    if not starts_on or not ends_on:
         return
     for index, (year, ore) in enumerate(sorted(budget.applied.items())):
-        if ore and not int(first[:4]) <= year <= int(last[:4]):
-            text = f"Ni söker medel för {year}, men insatsen pågår {first} till {last}."
-            yield error(BUDGET, f"applied-{index}-year", "budget.year_outside", text)
+        if ore and not int(starts_on[:4]) <= year <= int(ends_on[:4]):
+            text = f"Ni söker medel för {year}, men insatsen pågår {starts_on} till {ends_on}."
+            yield build_error(BUDGET, f"applied-{index}-year", "budget.year_outside", text)
 
 
 FINANCIER_WORDS = {TOGETHER: "Gemensamt", ASSOCIATION: "Förbundet"}
 
 
-def shown(answers: Answers, *, costs_asked: bool = True) -> list[Shown]:
+def format_budget(answers: Answers, *, costs_asked: bool = True) -> list[Shown]:
     """Format the budget's tables for display, with a line on whether they balance."""
-    budget = budget_of(answers)
+    budget = read_budget(answers)
     if not costs_asked:
-        return [Shown("Söks av förbundet", table=_applied(budget))]
+        return [Shown("Söks av förbundet", table=_build_applied_table(budget))]
     if not (budget.costs or budget.financing or budget.applied):
         return [Shown("Kostnader"), Shown("Finansiering"), Shown("Söks av förbundet")]
     return [
-        Shown("Kostnader", table=_costs(budget)),
-        Shown("Finansiering", table=_financing(budget)),
-        Shown("Söks av förbundet", table=_applied(budget)),
-        Shown("Avstämning", disagreement(budget) or "Kostnader och finansiering stämmer överens."),
+        Shown("Kostnader", table=_build_costs_table(budget)),
+        Shown("Finansiering", table=_build_financing_table(budget)),
+        Shown("Söks av förbundet", table=_build_applied_table(budget)),
+        Shown(
+            "Avstämning",
+            describe_imbalance(budget) or "Kostnader och finansiering stämmer överens.",
+        ),
     ]
 
 
-def financier_words(financier: str) -> str:
+def get_financier_label(financier: str) -> str:
     """Return the display name of a cost's financier."""
     return FINANCIER_WORDS.get(financier, financier)
 
 
-def payer_words(financier: str) -> str:
+def format_financier_input(financier: str) -> str:
     """Format a cost's financier for an input field; empty when everybody pays together."""
-    return "" if financier == TOGETHER else financier_words(financier)
+    return "" if financier == TOGETHER else get_financier_label(financier)
 
 
-_OURS = re.compile(r"förbundet|(?:samordningsförbund(?:et)?|finsam(?:förbundet)?|sof)(?: .*)?")
-_TOGETHER = {"gemensamt", "alla", "tillsammans", "alla tillsammans"}
+_ASSOCIATION_PATTERN = re.compile(
+    r"förbundet|(?:samordningsförbund(?:et)?|finsam(?:förbundet)?|sof)(?: .*)?"
+)
+_TOGETHER_WORDS = {"gemensamt", "alla", "tillsammans", "alla tillsammans"}
 
 
-def payer_of(typed: str) -> str:
+def parse_financier(text: str) -> str:
     """Parse typed text as ASSOCIATION, TOGETHER or another financier's name."""
-    plain = fold_for_search(typed).casefold().rstrip(".")
-    if _OURS.fullmatch(plain):
+    folded = fold_for_search(text).casefold().rstrip(".")
+    if _ASSOCIATION_PATTERN.fullmatch(folded):
         return ASSOCIATION
-    return TOGETHER if plain in _TOGETHER else typed
+    return TOGETHER if folded in _TOGETHER_WORDS else text
 
 
-def category_words(category: str) -> str:
+def get_category_label(category: str) -> str:
     """Return a cost category's label; a custom category is its own label."""
     return COST_CATEGORIES.get(category, category)
 
 
-def form_words(form: str) -> str:
+def get_financing_form_label(form: str) -> str:
     return FINANCING_FORMS.get(form, form)
 
 
-def _costs(budget: ApplicationBudget) -> ShownTable | None:
+def _build_costs_table(budget: ApplicationBudget) -> DisplayTable | None:
     if not budget.costs:
         return None
     sums = budget.by_period()
-    return ShownTable(
+    return DisplayTable(
         (
             Column("Slag"),
             Column("Kostnad"),
@@ -257,35 +264,39 @@ def _costs(budget: ApplicationBudget) -> ShownTable | None:
             *(Column(period, num=True) for period in budget.periods),
             Column("Summa", num=True),
         ),
-        tuple(_cost(budget, cost) for cost in budget.costs),
+        tuple(_format_cost_row(budget, cost) for cost in budget.costs),
         (
             "Summa",
             "",
             "",
-            *(format_kronor(sums[p]) for p in budget.periods),
+            *(format_kronor(sums[period]) for period in budget.periods),
             format_kronor(budget.total_cost),
         ),
     )
 
 
-def _cost(budget: ApplicationBudget, cost: Cost) -> tuple[str, ...]:
-    category = category_words(cost.category)
+def _format_cost_row(budget: ApplicationBudget, cost: Cost) -> tuple[str, ...]:
+    category = get_category_label(cost.category)
     return (
         category,
         "" if cost.text == category else cost.text,
-        financier_words(cost.financier),
+        get_financier_label(cost.financier),
         *(format_kronor(cost.amounts.get(period, 0)) for period in budget.periods),
         format_kronor(cost.total),
     )
 
 
-def _financing(budget: ApplicationBudget) -> ShownTable:
-    return ShownTable(
+def _build_financing_table(budget: ApplicationBudget) -> DisplayTable:
+    return DisplayTable(
         (Column("Finansiär"), Column("Form"), Column("Belopp", num=True)),
         (
             *(
-                (one.financier, form_words(one.form), format_kronor(one.ore))
-                for one in budget.financing
+                (
+                    contribution.financier,
+                    get_financing_form_label(contribution.form),
+                    format_kronor(contribution.ore),
+                )
+                for contribution in budget.financing
             ),
             ("Förbundet", "Söks i denna ansökan", format_kronor(budget.total_applied)),
         ),
@@ -293,10 +304,10 @@ def _financing(budget: ApplicationBudget) -> ShownTable:
     )
 
 
-def _applied(budget: ApplicationBudget) -> ShownTable | None:
+def _build_applied_table(budget: ApplicationBudget) -> DisplayTable | None:
     if not budget.applied:
         return None
-    return ShownTable(
+    return DisplayTable(
         (Column("År"), Column("Belopp", num=True)),
         tuple((str(year), format_kronor(ore)) for year, ore in sorted(budget.applied.items())),
         ("Summa", format_kronor(budget.total_applied)),

@@ -23,7 +23,7 @@ class CallDays:
     published: bool
 
 
-def call_state(days: CallDays, today: date) -> CallState:
+def compute_call_state(days: CallDays, today: date) -> CallState:
     """Return a call's state on a date; it is still open on its closing date."""
     if not days.published:
         return CallState.DRAFT

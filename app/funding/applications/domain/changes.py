@@ -16,19 +16,19 @@ from app.funding.applications.domain.form import (
     Answers,
     Column,
     Content,
+    DisplayTable,
     Field,
+    FieldType,
     Section,
-    ShownTable,
-    Sort,
 )
-from app.funding.applications.domain.refusals import Lack, error, warning
+from app.funding.applications.domain.refusals import FormProblem, build_error, build_warning
 from app.kernel.core.money import format_kronor, sum_by_key
 
 CHANGE, AMOUNTS = "change", "amounts"
 TITLES = {CHANGE: "Ändringen", AMOUNTS: "Medlen"}
 NEW_OWNERS_PAGES = {"organisation": "Ny insatsägare", "contacts": "Kontakter hos ny insatsägare"}
 
-STILL_CHANGED = timedelta(days=183)
+CHANGE_GRACE_PERIOD = timedelta(days=183)
 """So long after its end an initiative can be changed, when the application comes late."""
 
 _NEW_LINES = 2
@@ -68,8 +68,8 @@ TOPIC_HELP = {
     Topic.END: "Insatsen slutar tidigare. Det som inte behövs återförs till förbundet.",
     Topic.CANCEL: "Insatsen börjar aldrig. Hela beloppet återförs till förbundet.",
 }
-_LONGER = frozenset({Topic.TIME, Topic.MONEY, Topic.YEARS})
-_SAME_SUM = frozenset({Topic.TIME, Topic.YEARS, Topic.LINES})
+_EXTENDING_TOPICS = frozenset({Topic.TIME, Topic.MONEY, Topic.YEARS})
+_SAME_TOTAL_TOPICS = frozenset({Topic.TIME, Topic.YEARS, Topic.LINES})
 
 SENTENCES = {
     "change.too_late": (
@@ -110,19 +110,19 @@ SENTENCES = {
 }
 
 
-def about_words(topic: str | None) -> str:
+def get_subject_word(topic: str | None) -> str:
     """Return the Swedish word that follows "ansökan om" for a change topic."""
     if topic is None:
         return "medfinansiering"
     return "förlängning" if topic == Topic.TIME else "ändring"
 
 
-def title_of(name: str, topic: str | None) -> str:
+def format_title(name: str, topic: str | None) -> str:
     """Return an initiative's name, followed by the change's topic if there is one."""
     return f"{name}: {TOPIC_WORDS[Topic(topic)].lower()}" if topic else name
 
 
-def applied_words(ore: int) -> str:
+def describe_applied_amount(ore: int) -> str:
     """Format the amount applied for; "inga nya pengar" when it is zero or negative."""
     return format_kronor(ore) if ore > 0 else "inga nya medel"
 
@@ -168,13 +168,13 @@ class Grant:
         return replace(self, lines=tuple((line, ore) for line, ore in sums.items() if ore))
 
 
-def by_year(amounts: Mapping[Line, int]) -> dict[int, int]:
+def sum_by_year(amounts: Mapping[Line, int]) -> dict[int, int]:
     """Sum line amounts per calendar year, omitting years that total zero."""
     sums = sum_by_key((year, ore) for (_, year), ore in amounts.items())
     return {year: ore for year, ore in sorted(sums.items()) if ore}
 
 
-def difference(before: Grant, after: Grant) -> dict[Line, int]:
+def compute_difference(before: Grant, after: Grant) -> dict[Line, int]:
     """Return each changed line's increase or decrease in öre, by cost (rule CHANGE)."""
     old, new, texts = before.amounts, after.amounts, [*before.texts, *after.texts]
     lines = sorted(old | new, key=lambda line: (texts.index(line[0]), line[1]))
@@ -203,17 +203,20 @@ class Change:
     @property
     def years(self) -> range:
         """Return the years that amounts can be written for."""
-        known = [*self.before.years, *by_year(self.before.amounts)]
-        return range(min(known), max(known) + 1 + (_NEW_YEARS if self.topic in _LONGER else 0))
+        granted_years = [*self.before.years, *sum_by_year(self.before.amounts)]
+        return range(
+            min(granted_years),
+            max(granted_years) + 1 + (_NEW_YEARS if self.topic in _EXTENDING_TOPICS else 0),
+        )
 
     @property
     def rows(self) -> list[tuple[int, str]]:
         """Return the number and the cost of each row of amounts; new costs have no name yet."""
-        new = [""] * _NEW_LINES if self.topic in {Topic.MONEY, Topic.LINES} else []
-        return list(enumerate([*self.before.texts, *new], start=1))
+        blank_rows = [""] * _NEW_LINES if self.topic in {Topic.MONEY, Topic.LINES} else []
+        return list(enumerate([*self.before.texts, *blank_rows], start=1))
 
 
-def stored(change: Change) -> dict[str, Any]:
+def serialize_change(change: Change) -> dict[str, Any]:
     """Serialize a change for storage with the application's form."""
     before = change.before
     return {
@@ -223,252 +226,296 @@ def stored(change: Change) -> dict[str, Any]:
         "owner_number": before.owner_number,
         "starts_on": before.starts_on.isoformat(),
         "ends_on": before.ends_on.isoformat(),
-        "lines": _stored_lines(before.lines),
-        "moved": _stored_lines(change.moved),
+        "lines": _serialize_lines(before.lines),
+        "moved": _serialize_lines(change.moved),
     }
 
 
-def _stored_lines(lines: Iterable[tuple[Line, int]]) -> list[dict[str, Any]]:
+def _serialize_lines(lines: Iterable[tuple[Line, int]]) -> list[dict[str, Any]]:
     return [{"text": text, "year": year, "ore": ore} for (text, year), ore in lines]
 
 
-def _read_lines(kept: Iterable[Mapping[str, Any]]) -> tuple[tuple[Line, int], ...]:
-    return tuple(((one["text"], int(one["year"])), int(one["ore"])) for one in kept)
+def _deserialize_lines(stored_lines: Iterable[Mapping[str, Any]]) -> tuple[tuple[Line, int], ...]:
+    return tuple(((line["text"], int(line["year"])), int(line["ore"])) for line in stored_lines)
 
 
-def read(kept: Mapping[str, Any]) -> Change:
+def deserialize_change(stored: Mapping[str, Any]) -> Change:
     before = Grant(
-        kept["owner"],
-        kept["owner_number"],
-        date.fromisoformat(kept["starts_on"]),
-        date.fromisoformat(kept["ends_on"]),
-        _read_lines(kept["lines"]),
+        stored["owner"],
+        stored["owner_number"],
+        date.fromisoformat(stored["starts_on"]),
+        date.fromisoformat(stored["ends_on"]),
+        _deserialize_lines(stored["lines"]),
     )
-    return Change(Topic(kept["topic"]), before, kept["begun"], _read_lines(kept.get("moved", ())))
+    return Change(
+        Topic(stored["topic"]), before, stored["begun"], _deserialize_lines(stored.get("moved", ()))
+    )
 
 
-def amount_name(year: int, row: int) -> str:
+def get_amount_field_name(year: int, row: int) -> str:
     return f"ore_{year}_{row}"
 
 
-def pages(change: Change, whole: tuple[Section, ...]) -> tuple[Section, ...]:
+def build_change_pages(change: Change, full_form: tuple[Section, ...]) -> tuple[Section, ...]:
     """Build a change form's pages; a change of owner adds two from the full form."""
     lead = f"{TOPIC_WORDS[change.topic]}. {TOPIC_HELP[change.topic]}"
-    found = [Section(CHANGE, TITLES[CHANGE], lead, tuple(_questions(change)))]
+    sections = [Section(CHANGE, TITLES[CHANGE], lead, tuple(_iter_change_fields(change)))]
     if change.has_amounts:
         lead = "Här står det som är beviljat. Skriv hela beloppet så som det ska bli, i kronor."
-        found.append(Section(AMOUNTS, TITLES[AMOUNTS], lead, tuple(_amount_fields(change))))
+        sections.append(Section(AMOUNTS, TITLES[AMOUNTS], lead, tuple(_iter_amount_fields(change))))
     if change.topic is Topic.OWNER:
         lead = "Uppgifterna gäller den organisation som tar över insatsen."
-        own = (one for one in whole if one.key in NEW_OWNERS_PAGES)
-        found += [replace(one, title=NEW_OWNERS_PAGES[one.key], lead=lead) for one in own]
-    return tuple(found)
+        owner_pages = (page for page in full_form if page.key in NEW_OWNERS_PAGES)
+        sections += [
+            replace(page, title=NEW_OWNERS_PAGES[page.key], lead=lead) for page in owner_pages
+        ]
+    return tuple(sections)
 
 
-def _questions(change: Change) -> Iterator[Field]:
+def _iter_change_fields(change: Change) -> Iterator[Field]:
     before, topic = change.before, change.topic
-    if topic in _LONGER and not change.begun:
-        now = f"Nu gäller {before.starts_on}."
-        yield Field("starts_on", "Nytt startdatum", Sort.DAY, now, required=False)
-    if topic in _LONGER or topic is Topic.END:
-        now, needed = f"Nu gäller {before.ends_on}.", topic in {Topic.TIME, Topic.END}
-        yield Field("ends_on", "Nytt slutdatum", Sort.DAY, now, required=needed)
-    told = "Vad har hänt, och vad betyder det för målen? Skriv inget om enskilda personer."
-    yield Field("reason", "Skäl för ändringen", help=told, limit=4_000)
+    if topic in _EXTENDING_TOPICS and not change.begun:
+        current_note = f"Nu gäller {before.starts_on}."
+        yield Field("starts_on", "Nytt startdatum", FieldType.DAY, current_note, required=False)
+    if topic in _EXTENDING_TOPICS or topic is Topic.END:
+        current_note, is_required = f"Nu gäller {before.ends_on}.", topic in {Topic.TIME, Topic.END}
+        yield Field("ends_on", "Nytt slutdatum", FieldType.DAY, current_note, required=is_required)
+    help_text = "Vad har hänt, och vad betyder det för målen? Skriv inget om enskilda personer."
+    yield Field("reason", "Skäl för ändringen", help=help_text, limit=4_000)
 
 
-def _amount_fields(change: Change) -> Iterator[Field]:
+def _iter_amount_fields(change: Change) -> Iterator[Field]:
     for row, text in change.rows:
         label = text or f"Ny kostnad {row - len(change.before.texts)}"
         if not text:
-            yield Field(f"text_{row}", label, Sort.LINE, required=False, limit=300)
+            yield Field(f"text_{row}", label, FieldType.LINE, required=False, limit=300)
         for year in change.years:
-            yield Field(amount_name(year, row), f"{label}, {year}", Sort.MONEY, required=False)
+            yield Field(
+                get_amount_field_name(year, row),
+                f"{label}, {year}",
+                FieldType.MONEY,
+                required=False,
+            )
 
 
-def named_costs(page: Section, answers: Answers) -> Iterator[Field]:
+def label_new_cost_fields(page: Section, answers: Answers) -> Iterator[Field]:
     """Yield a page's fields, labelling a new cost's amounts with the name it was given."""
     for field in page.fields:
         row = field.name.rpartition("_")[2]
-        name = page.key == AMOUNTS and field.sort is Sort.MONEY and answers.get(f"text_{row}")
+        name = page.key == AMOUNTS and field.sort is FieldType.MONEY and answers.get(f"text_{row}")
         yield replace(field, label=f"{name}, {field.label.lower()}") if name else field
 
 
-def first_amounts(change: Change) -> dict[str, int]:
+def build_initial_amounts(change: Change) -> dict[str, int]:
     """Build the initial answers of the amounts page, equal to the current grant."""
-    rows = {text: row for row, text in change.rows}
-    return {amount_name(year, rows[text]): ore for (text, year), ore in change.before.lines}
+    row_by_text = {text: row for row, text in change.rows}
+    return {
+        get_amount_field_name(year, row_by_text[text]): ore
+        for (text, year), ore in change.before.lines
+    }
 
 
-def _written(change: Change, answers: Answers) -> Iterator[tuple[int, Line, int]]:
+def _iter_entered_amounts(change: Change, answers: Answers) -> Iterator[tuple[int, Line, int]]:
     """Yield row, line and öre per amount; a new cost named like an old one is merged."""
-    known = {text.casefold(): text for text in change.before.texts}
+    text_by_folded = {text.casefold(): text for text in change.before.texts}
     for row, text in change.rows:
-        typed = answers.get(f"text_{row}") or ""
-        name = text or known.setdefault(typed.casefold(), typed)
+        entered_name = answers.get(f"text_{row}") or ""
+        name = text or text_by_folded.setdefault(entered_name.casefold(), entered_name)
         for year in change.years:
-            yield row, (name, year), answers.get(amount_name(year, row)) or 0
+            yield row, (name, year), answers.get(get_amount_field_name(year, row)) or 0
 
 
-def asked_for(change: Change, content: Content) -> Grant:
+def compute_requested_grant(change: Change, content: Content) -> Grant:
     """Compute the grant that would result if the change were granted as applied for."""
-    after, told = change.before, content.get(CHANGE) or {}
+    after, change_answers = change.before, content.get(CHANGE) or {}
     if change.topic is Topic.OWNER:
         owner = content.get("organisation") or {}
         name, number = owner.get("name") or after.owner, owner.get("organisation_number") or ""
         return replace(after, owner=name, owner_number=number) if owner else after
     after = replace(
         after,
-        starts_on=date.fromisoformat(told.get("starts_on") or after.starts_on.isoformat()),
-        ends_on=date.fromisoformat(told.get("ends_on") or after.ends_on.isoformat()),
+        starts_on=date.fromisoformat(
+            change_answers.get("starts_on") or after.starts_on.isoformat()
+        ),
+        ends_on=date.fromisoformat(change_answers.get("ends_on") or after.ends_on.isoformat()),
         lines=(),
     )
-    written = _written(change, content.get(AMOUNTS) or {})
-    return after.plus(sum_by_key((line, ore) for _, line, ore in written if ore))
+    entered_amounts = _iter_entered_amounts(change, content.get(AMOUNTS) or {})
+    return after.plus(sum_by_key((line, ore) for _, line, ore in entered_amounts if ore))
 
 
-def applied_by_year(change: Change, content: Content) -> dict[int, int]:
+def sum_applied_by_year(change: Change, content: Content) -> dict[int, int]:
     """Return the öre that a change asks for per year; negative when it gives money back."""
-    return by_year(difference(change.before, asked_for(change, content)))
+    return sum_by_year(compute_difference(change.before, compute_requested_grant(change, content)))
 
 
-def lacks(change: Change, content: Content, paid: Mapping[Line, int]) -> Iterator[Lack]:
+def check_change(
+    change: Change, content: Content, paid: Mapping[Line, int]
+) -> Iterator[FormProblem]:
     """Yield the problems of a change that does not match its topic or cannot be made."""
-    after = asked_for(change, content)
+    after = compute_requested_grant(change, content)
     if content.get(CHANGE, {}).keys() & {"starts_on", "ends_on"} and (
-        text := _wrong_days(change, after)
+        text := _describe_date_error(change, after)
     ):
-        yield error(CHANGE, "ends_on", "change.days", text)
+        yield build_error(CHANGE, "ends_on", "change.days", text)
     if content.get("organisation") and change.topic is Topic.OWNER and after == change.before:
         text = f"{after.owner} är redan insatsägare. Fyll i den organisation som tar över."
-        yield error("organisation", "name", "change.same_owner", text)
+        yield build_error("organisation", "name", "change.same_owner", text)
     if change.has_amounts:
-        yield from _amount_lacks(change, after, content.get(AMOUNTS) or {}, paid)
+        yield from _check_amounts(change, after, content.get(AMOUNTS) or {}, paid)
     page, field = (AMOUNTS, AMOUNTS) if change.has_amounts else (CHANGE, "reason")
-    for details in below_paid(change.before.amounts, after.amounts, paid):
-        yield error(page, field, "change.paid", SENTENCES["change.paid"].format(**details))
+    for details in list_lines_below_paid(change.before.amounts, after.amounts, paid):
+        yield build_error(page, field, "change.paid", SENTENCES["change.paid"].format(**details))
 
 
-def remarks(change: Change, content: Content, used: Mapping[Line, int]) -> Iterator[Lack]:
+def list_change_warnings(
+    change: Change, content: Content, used: Mapping[Line, int]
+) -> Iterator[FormProblem]:
     """Yield warnings that do not block submission; ``used`` is the reported spending."""
-    after = asked_for(change, content)
-    for (cost, year), ore in difference(change.before, after).items():
-        if ore < 0 and after.amounts.get((cost, year), 0) < (spent := used.get((cost, year), 0)):
+    after = compute_requested_grant(change, content)
+    for (cost, year), ore in compute_difference(change.before, after).items():
+        if ore < 0 and after.amounts.get((cost, year), 0) < (used_ore := used.get((cost, year), 0)):
             text = (
-                f"{cost} {year} sänks under de {format_kronor(spent)} "
+                f"{cost} {year} sänks under de {format_kronor(used_ore)} "
                 "som är rapporterade som använda."
             )
-            yield warning(AMOUNTS if change.has_amounts else CHANGE, "", "change.used", text)
+            yield build_warning(AMOUNTS if change.has_amounts else CHANGE, "", "change.used", text)
     if change.topic is Topic.OWNER:
         text = (
             "När bytet är undertecknat kommer den nuvarande insatsägaren inte åt insatsen och kan "
             "inte rekvirera. Rapporter och rekvisitioner bör vara klara dessförinnan."
         )
-        yield warning(CHANGE, "", "change.handing_over", text)
+        yield build_warning(CHANGE, "", "change.handing_over", text)
 
 
-def whole_form_lacks(before: Grant, content: Content, *, starts_as: date | None) -> Iterator[Lack]:
+def check_full_form_change(
+    before: Grant, content: Content, *, inherited_starts_on: date | None
+) -> Iterator[FormProblem]:
     """Yield errors for changes that the full form cannot make, since it only adds.
 
     ``inherited_starts_on`` is the start date in the answers that it inherited.
     """
-    head = content.get("initiative") or {}
+    initiative = content.get("initiative") or {}
     number = (content.get("organisation") or {}).get("organisation_number")
-    ends_on, starts_on = head.get("ends_on"), head.get("starts_on")
-    moved = head.get("kind") == ApplicationKind.CHANGE and starts_on not in {None, str(starts_as)}
-    other = number and before.owner_number not in {"", number}
-    for wrong, page, field, what in (
-        (other, "organisation", "organisation_number", "Byte av insatsägare"),
-        (moved, "initiative", "starts_on", "Ett annat startdatum"),
+    ends_on, starts_on = initiative.get("ends_on"), initiative.get("starts_on")
+    start_changed = initiative.get("kind") == ApplicationKind.CHANGE and starts_on not in {
+        None,
+        str(inherited_starts_on),
+    }
+    owner_changed = number and before.owner_number not in {"", number}
+    for is_wrong, page, field, change_label in (
+        (owner_changed, "organisation", "organisation_number", "Byte av insatsägare"),
+        (start_changed, "initiative", "starts_on", "Ett annat startdatum"),
         (ends_on and ends_on < str(before.ends_on), "initiative", "ends_on", "Avslut i förtid"),
     ):
-        if wrong:
-            text = f"{what} söks för sig, från insatsens sida. Låt det som gäller nu stå kvar här."
-            yield error(page, field, "change.own_form", text)
+        if is_wrong:
+            text = (
+                f"{change_label} söks för sig, från insatsens sida. Låt det som gäller nu stå "
+                "kvar här."
+            )
+            yield build_error(page, field, "change.own_form", text)
 
 
-def following(paid: Mapping[Line, int], before: Grant, after: Grant) -> dict[Line, int]:
+def reallocate_advances(paid: Mapping[Line, int], before: Grant, after: Grant) -> dict[Line, int]:
     """Return öre paid per line once advances follow moved money within the same year."""
-    found, new = dict(paid), after.amounts
-    moves = difference(before, after)
-    room = {line: ore for line, ore in moves.items() if ore > 0}
-    for source, target in product([line for line in moves if line not in room], room):
-        ore = min(found.get(source, 0) - new.get(source, 0), room[target])
+    paid_by_line, new_amounts = dict(paid), after.amounts
+    moves = compute_difference(before, after)
+    increases = {line: ore for line, ore in moves.items() if ore > 0}
+    for source, target in product([line for line in moves if line not in increases], increases):
+        ore = min(paid_by_line.get(source, 0) - new_amounts.get(source, 0), increases[target])
         if ore > 0 and source[1] == target[1]:
-            room[target] -= ore
-            found |= {source: found[source] - ore, target: found.get(target, 0) + ore}
-    return found
+            increases[target] -= ore
+            paid_by_line |= {
+                source: paid_by_line[source] - ore,
+                target: paid_by_line.get(target, 0) + ore,
+            }
+    return paid_by_line
 
 
-def below_paid(
+def list_lines_below_paid(
     before: Mapping[Line, int], after: Mapping[Line, int], paid: Mapping[Line, int]
 ) -> Iterator[dict[str, Any]]:
     """Yield the ``change.paid`` details of each line lowered below its paid amount."""
     for (text, year), ore in before.items():
-        least = min(ore, paid.get((text, year), 0))
-        if after.get((text, year), 0) < least:
-            yield {"text": text, "year": year, "paid": format_kronor(least)}
+        minimum_ore = min(ore, paid.get((text, year), 0))
+        if after.get((text, year), 0) < minimum_ore:
+            yield {"text": text, "year": year, "paid": format_kronor(minimum_ore)}
 
 
-def _wrong_days(change: Change, after: Grant) -> str:
-    now = change.before.ends_on
+def _describe_date_error(change: Change, after: Grant) -> str:
+    current_end = change.before.ends_on
     if after.ends_on < after.starts_on:
         return f"Slutdatumet {after.ends_on} ligger före startdatumet {after.starts_on}."
     if change.topic is Topic.END:
-        return f"Ange ett slutdatum före {now}, som gäller nu." if after.ends_on >= now else ""
-    if after.ends_on < now or (after.ends_on == now and change.topic is Topic.TIME):
-        return f"Ange ett slutdatum efter {now}, som gäller nu."
-    first, last = change.years[0], change.years[-1]
-    if after.starts_on.year < first or after.ends_on.year > last:
-        return f"Insatsens tid ska ligga inom åren {first}–{last}. Skapa annars en ny ansökan."
+        return (
+            f"Ange ett slutdatum före {current_end}, som gäller nu."
+            if after.ends_on >= current_end
+            else ""
+        )
+    if after.ends_on < current_end or (after.ends_on == current_end and change.topic is Topic.TIME):
+        return f"Ange ett slutdatum efter {current_end}, som gäller nu."
+    first_year, last_year = change.years[0], change.years[-1]
+    if after.starts_on.year < first_year or after.ends_on.year > last_year:
+        return (
+            f"Insatsens tid ska ligga inom åren {first_year}–{last_year}. Skapa annars en "
+            "ny ansökan."
+        )
     return ""
 
 
-def _amount_lacks(
+def _check_amounts(
     change: Change, after: Grant, answers: Answers, paid: Mapping[Line, int]
-) -> Iterator[Lack]:
-    written = [one for one in _written(change, answers) if one[2]]
-    for row in dict.fromkeys(row for row, (text, _), _ in written if not text):
-        yield error(AMOUNTS, f"text_{row}", "change.unnamed", "Beskriv den nya kostnaden.")
-    loose = {line: max(0, ore - paid.get(line, 0)) for line, ore in after.lines}
-    for year, ore in by_year(loose).items():
+) -> Iterator[FormProblem]:
+    entered_amounts = [entry for entry in _iter_entered_amounts(change, answers) if entry[2]]
+    for row in dict.fromkeys(row for row, (text, _), _ in entered_amounts if not text):
+        yield build_error(AMOUNTS, f"text_{row}", "change.unnamed", "Beskriv den nya kostnaden.")
+    unpaid = {line: max(0, ore - paid.get(line, 0)) for line, ore in after.lines}
+    for year, ore in sum_by_year(unpaid).items():
         if year not in after.years:
             text = (
                 f"{format_kronor(ore)} är budgeterat för {year}, men insatsen ska pågå "
                 f"{after.starts_on} till "
                 f"{after.ends_on}. Ändra beloppen för {year}."
             )
-            yield error(AMOUNTS, AMOUNTS, "change.year_outside", text)
-    if text := _wrong_sum(change, after) or _wrong_move(change, after):
-        yield error(AMOUNTS, AMOUNTS, "change.sum", text)
-    empty = set(change.years) & set(after.years) - {*change.before.years, *by_year(after.amounts)}
-    for year in sorted(empty):
+            yield build_error(AMOUNTS, AMOUNTS, "change.year_outside", text)
+    if text := _describe_total_error(change, after) or _describe_move_error(change, after):
+        yield build_error(AMOUNTS, AMOUNTS, "change.sum", text)
+    empty_years = set(change.years) & set(after.years) - {
+        *change.before.years,
+        *sum_by_year(after.amounts),
+    }
+    for year in sorted(empty_years):
         text = f"Inga medel är budgeterade för {year}. Flytta dit det som ni vill använda det året."
-        yield warning(AMOUNTS, AMOUNTS, "change.empty_year", text)
+        yield build_warning(AMOUNTS, AMOUNTS, "change.empty_year", text)
 
 
-def _wrong_sum(change: Change, after: Grant) -> str:
-    more = after.total - change.before.total
-    sums = (
+def _describe_total_error(change: Change, after: Grant) -> str:
+    increase = after.total - change.before.total
+    totals_text = (
         f"Summan är {format_kronor(after.total)} och "
         f"{format_kronor(change.before.total)} är beviljat."
     )
     if change.topic is Topic.MONEY:
-        return f"{sums} Höj de belopp som inte räcker." if more <= 0 else ""
-    if more > 0:
-        return f"{sums} Sänk med {format_kronor(more)}, eller ansök i stället om ytterligare medel."
+        return f"{totals_text} Höj de belopp som inte räcker." if increase <= 0 else ""
+    if increase > 0:
+        return (
+            f"{totals_text} Sänk med {format_kronor(increase)}, eller ansök i stället om "
+            "ytterligare medel."
+        )
     return (
-        f"{sums} Fördela {format_kronor(-more)} till." if more and change.topic in _SAME_SUM else ""
+        f"{totals_text} Fördela {format_kronor(-increase)} till."
+        if increase and change.topic in _SAME_TOTAL_TOPICS
+        else ""
     )
 
 
-def _wrong_move(change: Change, after: Grant) -> str:
-    moved = difference(change.before, after)
-    if change.topic is Topic.LINES and by_year(moved):
+def _describe_move_error(change: Change, after: Grant) -> str:
+    moved = compute_difference(change.before, after)
+    if change.topic is Topic.LINES and sum_by_year(moved):
         return "Varje års summa ska vara som förut. Ansök annars om flytt till andra år."
     if change.topic is Topic.LINES and not moved:
         return "Inget belopp är ändrat. Sänk en kostnad och höj en annan."
-    if change.topic is Topic.YEARS and not by_year(moved):
+    if change.topic is Topic.YEARS and not sum_by_year(moved):
         return "Inget är flyttat mellan åren. Sänk beloppet ett år och höj det ett annat."
     return ""
 
@@ -476,31 +523,35 @@ def _wrong_move(change: Change, after: Grant) -> str:
 _COLUMNS = (Column("Uppgift"), Column("Före ändringen"), Column("Efter ändringen"))
 
 
-def side_by_side(change: Change, after: Grant) -> ShownTable:
+def build_comparison_table(change: Change, after: Grant) -> DisplayTable:
     """Build a before/after table of the changed lines, plus owner, period and total."""
     before = change.before
     old, new = before.amounts, after.amounts
-    time = "Genomförs inte" if change.topic is Topic.CANCEL else _time(after)
+    period_text = "Genomförs inte" if change.topic is Topic.CANCEL else _format_period(after)
     rows = [
         ("Insatsägare", before.owner_words, after.owner_words),
-        ("Tid", _time(before), time),
+        ("Tid", _format_period(before), period_text),
         *(
             (
                 f"{line[0] or 'Ny kostnad'}, {line[1]}",
-                *(format_kronor(x.get(line, 0)) for x in (old, new)),
+                *(format_kronor(amounts.get(line, 0)) for amounts in (old, new)),
             )
-            for line in difference(before, after)
+            for line in compute_difference(before, after)
         ),
     ]
     if len({*before.texts, *after.texts}) > 1:
-        sums = by_year(old), by_year(new)
+        sums = sum_by_year(old), sum_by_year(new)
         rows += [
-            (f"Summa {year}", *(format_kronor(one.get(year, 0)) for one in sums))
-            for year in by_year(difference(before, after))
+            (f"Summa {year}", *(format_kronor(ore_by_year.get(year, 0)) for ore_by_year in sums))
+            for year in sum_by_year(compute_difference(before, after))
         ]
-    more = after.total - before.total
-    note = f"{format_kronor(abs(more))} {'mer' if more > 0 else 'mindre'}" if more else "oförändrat"
-    return ShownTable(
+    increase = after.total - before.total
+    note = (
+        f"{format_kronor(abs(increase))} {'mer' if increase > 0 else 'mindre'}"
+        if increase
+        else "oförändrat"
+    )
+    return DisplayTable(
         _COLUMNS,
         (
             *((label, was, "Oförändrad" if now == was else now) for label, was, now in rows),
@@ -513,29 +564,31 @@ def side_by_side(change: Change, after: Grant) -> ShownTable:
     )
 
 
-def _time(grant: Grant) -> str:
+def _format_period(grant: Grant) -> str:
     return f"{grant.starts_on} – {grant.ends_on}"
 
 
-def declined(granted: Mapping[int, int]) -> ShownTable:
+def build_declined_table(granted: Mapping[int, int]) -> DisplayTable:
     """Build a before/after table of a decision's yearly amounts when it is declined."""
     sums = {f"för {year}": ore for year, ore in granted.items()}
     rows = (
         (
-            f"{'Återfört' if ore < 0 else 'Beviljat'} {what}",
+            f"{'Återfört' if ore < 0 else 'Beviljat'} {label}",
             format_kronor(abs(ore)),
             format_kronor(0),
         )
-        for what, ore in (sums | {"i det här beslutet": sum(sums.values())}).items()
+        for label, ore in (sums | {"i det här beslutet": sum(sums.values())}).items()
         if ore
     )
-    return ShownTable(_COLUMNS, (("Beslutet", "Ska genomföras", "Genomförs inte"), *rows))
+    return DisplayTable(_COLUMNS, (("Beslutet", "Ska genomföras", "Genomförs inte"), *rows))
 
 
-_NO_MARKS = str.maketrans("|[]*_\t\n", "/()×-  ")
+_MARKUP_REPLACEMENTS = str.maketrans("|[]*_\t\n", "/()×-  ")
 
 
-def as_text(table: ShownTable) -> str:
+def format_table_markup(table: DisplayTable) -> str:
     """Format a table as pipe-separated text, neutralising markup characters in cells."""
     rows = [[column.label for column in table.columns], *table.rows]
-    return "\n".join(f"| {' | '.join(one.translate(_NO_MARKS) for one in row)} |" for row in rows)
+    return "\n".join(
+        f"| {' | '.join(cell.translate(_MARKUP_REPLACEMENTS) for cell in row)} |" for row in rows
+    )

@@ -6,20 +6,24 @@ from datetime import date
 from typing import Any
 
 from app.funding.applications.domain import answers, budget
-from app.funding.applications.domain.changes import named_costs
+from app.funding.applications.domain.changes import label_new_cost_fields
 from app.funding.applications.domain.form import (
     BUDGET,
     Answers,
     Column,
     Content,
+    DisplaySection,
+    DisplayTable,
     Field,
+    FieldType,
     Section,
     Shown,
-    ShownSection,
-    ShownTable,
-    Sort,
 )
-from app.funding.applications.domain.tailoring import TailoredForm, as_answered, sections
+from app.funding.applications.domain.tailoring import (
+    TailoredForm,
+    list_sections,
+    narrow_form_to_answers,
+)
 from app.kernel.core.money import format_kronor
 from app.kernel.text.swedish import format_day
 
@@ -42,28 +46,48 @@ class SectionChange:
     fields: tuple[FieldChange, ...]
 
 
-def changed(form: TailoredForm, before: Content, after: Content) -> tuple[SectionChange, ...]:
+def compare_answers(
+    form: TailoredForm, before: Content, after: Content
+) -> tuple[SectionChange, ...]:
     """Return the changed answers per page in form order, omitting unchanged pages."""
-    pairs = zip(shown(form, before, empty=True), shown(form, after, empty=True), strict=True)
-    found = [SectionChange(old.key, old.title, _changes(old, new)) for old, new in pairs]
-    return tuple(change for change in found if change.fields)
+    pairs = zip(
+        format_answers(form, before, include_empty=True),
+        format_answers(form, after, include_empty=True),
+        strict=True,
+    )
+    section_changes = [
+        SectionChange(old.key, old.title, _compare_section(old, new)) for old, new in pairs
+    ]
+    return tuple(change for change in section_changes if change.fields)
 
 
-def asked_otherwise(form: TailoredForm, before: Content, after: Content) -> tuple[FieldChange, ...]:
+def compare_with_granted(
+    form: TailoredForm, before: Content, after: Content
+) -> tuple[FieldChange, ...]:
     """Return the answers in which an extension or change differs from what was granted.
 
     The budget is skipped, since it is new money and not a replacement; so is the kind, which always
     differs.
     """
     old, new = (
-        {key: {**part, "kind": None} for key, part in one.items() if key != BUDGET}
-        for one in (before, after)
+        {
+            key: {**page_answers, "kind": None}
+            for key, page_answers in content.items()
+            if key != BUDGET
+        }
+        for content in (before, after)
     )
-    return tuple(field for one in changed(form, old, new) for field in one.fields)
+    return tuple(
+        field
+        for section_change in compare_answers(form, old, new)
+        for field in section_change.fields
+    )
 
 
-def _changes(old: ShownSection, new: ShownSection) -> tuple[FieldChange, ...]:
-    before, after = ({one.label: one.words for one in s.answers} for s in (old, new))
+def _compare_section(old: DisplaySection, new: DisplaySection) -> tuple[FieldChange, ...]:
+    before, after = (
+        {answer.label: answer.words for answer in section.answers} for section in (old, new)
+    )
     labels = dict.fromkeys([*before, *after])
     return tuple(
         FieldChange(label, before.get(label, ""), after.get(label, ""))
@@ -72,70 +96,83 @@ def _changes(old: ShownSection, new: ShownSection) -> tuple[FieldChange, ...]:
     )
 
 
-def shown(form: TailoredForm, content: Content, *, empty: bool = False) -> tuple[ShownSection, ...]:
+def format_answers(
+    form: TailoredForm, content: Content, *, include_empty: bool = False
+) -> tuple[DisplaySection, ...]:
     """Format every page's answers for display, as label and text or table.
 
     ``include_empty`` also gives unanswered questions, with an empty text.
     """
     return tuple(
-        ShownSection(page.key, page.title, shown_section(page, content.get(page.key), empty=empty))
-        for page in sections(as_answered(form, content))
+        DisplaySection(
+            page.key,
+            page.title,
+            format_section_answers(page, content.get(page.key), include_empty=include_empty),
+        )
+        for page in list_sections(narrow_form_to_answers(form, content))
     )
 
 
-def shown_section(
-    section: Section, answers: Answers | None, *, empty: bool = False
+def format_section_answers(
+    section: Section, answers: Answers | None, *, include_empty: bool = False
 ) -> tuple[Shown, ...]:
     """Format one page's answers for display."""
-    given = answers or {}
+    page_answers = answers or {}
     if section.key == BUDGET:
-        found: Sequence[Shown] = budget.shown(
-            given, costs_asked=any(one.name == "costs" for one in section.fields)
+        formatted: Sequence[Shown] = budget.format_budget(
+            page_answers, costs_asked=any(field.name == "costs" for field in section.fields)
         )
     else:
-        found = [_shown(field, given.get(field.name)) for field in named_costs(section, given)]
-    return tuple(one for one in found if empty or one.words)
+        formatted = [
+            _format_field(field, page_answers.get(field.name))
+            for field in label_new_cost_fields(section, page_answers)
+        ]
+    return tuple(answer for answer in formatted if include_empty or answer.words)
 
 
-def _shown(field: Field, value: Any) -> Shown:
-    if field.sort is Sort.ROWS:
-        return Shown(field.label, table=_table(field, value or ()))
-    return Shown(field.label, words(field, value))
+def _format_field(field: Field, value: Any) -> Shown:
+    if field.sort is FieldType.ROWS:
+        return Shown(field.label, table=_build_rows_table(field, value or ()))
+    return Shown(field.label, format_answer(field, value))
 
 
-def _table(field: Field, rows: Sequence[Mapping[str, Any]]) -> ShownTable | None:
-    columns = [c for c in field.fields if any(row.get(c.name) is not None for row in rows)]
+def _build_rows_table(field: Field, rows: Sequence[Mapping[str, Any]]) -> DisplayTable | None:
+    columns = [
+        column for column in field.fields if any(row.get(column.name) is not None for row in rows)
+    ]
     if not columns:
         return None
-    return ShownTable(
+    return DisplayTable(
         tuple(Column(column.label, column.sort in _NUMERIC) for column in columns),
-        tuple(tuple(words(column, row.get(column.name)) for column in columns) for row in rows),
+        tuple(
+            tuple(format_answer(column, row.get(column.name)) for column in columns) for row in rows
+        ),
     )
 
 
-_NUMERIC = {Sort.WHOLE, Sort.EURO}
+_NUMERIC = {FieldType.WHOLE, FieldType.EURO}
 
 
-def words(field: Field, value: Any) -> str:
+def format_answer(field: Field, value: Any) -> str:
     """Format one answer as readable text; empty when there is no answer."""
     if value is None:
         return ""
-    return _WORDS[field.sort](field, value) if field.sort in _WORDS else str(value)
+    return _FORMATTERS[field.sort](field, value) if field.sort in _FORMATTERS else str(value)
 
 
-def _choice(field: Field, value: str) -> str:
+def _format_choice(field: Field, value: str) -> str:
     return (field.choices or {}).get(value, value)
 
 
-def _choices(field: Field, value: Sequence[str]) -> str:
-    return "\n".join(_choice(field, one) for one in value)
+def _format_choices(field: Field, value: Sequence[str]) -> str:
+    return "\n".join(_format_choice(field, choice) for choice in value)
 
 
-_WORDS: Mapping[Sort, Callable[[Field, Any], str]] = {
-    Sort.DAY: lambda _field, value: format_day(date.fromisoformat(value)),
-    Sort.YES_NO: lambda _field, value: answers.YES_NO_WORDS.get(value, value),
-    Sort.MONEY: lambda _field, value: format_kronor(value),
-    Sort.CHOICE: _choice,
-    Sort.CHOICES: _choices,
-    Sort.MUNICIPALITIES: lambda _field, value: ", ".join(value),
+_FORMATTERS: Mapping[FieldType, Callable[[Field, Any], str]] = {
+    FieldType.DAY: lambda _field, value: format_day(date.fromisoformat(value)),
+    FieldType.YES_NO: lambda _field, value: answers.YES_NO_WORDS.get(value, value),
+    FieldType.MONEY: lambda _field, value: format_kronor(value),
+    FieldType.CHOICE: _format_choice,
+    FieldType.CHOICES: _format_choices,
+    FieldType.MUNICIPALITIES: lambda _field, value: ", ".join(value),
 }

@@ -25,7 +25,7 @@ class Column:
 
 
 @dataclass(frozen=True, slots=True)
-class ShownTable:
+class DisplayTable:
     """A table of formatted cells; ``foot`` is the totals row, if any."""
 
     columns: tuple[Column, ...]
@@ -39,7 +39,7 @@ class Shown:
 
     label: str
     text: str = ""
-    table: ShownTable | None = None
+    table: DisplayTable | None = None
 
     @property
     def words(self) -> str:
@@ -51,7 +51,7 @@ class Shown:
 
 
 @dataclass(frozen=True, slots=True)
-class ShownSection:
+class DisplaySection:
     """One page of the form with its answers."""
 
     key: str
@@ -59,7 +59,7 @@ class ShownSection:
     answers: tuple[Shown, ...]
 
 
-class Sort(StrEnum):
+class FieldType(StrEnum):
     """The type of answer that a field takes."""
 
     LINE = "line"
@@ -86,7 +86,7 @@ class Field:
 
     name: str
     label: str
-    sort: Sort = Sort.TEXT
+    sort: FieldType = FieldType.TEXT
     help: str = ""
     required: bool = True
     limit: int = 10_000
@@ -108,8 +108,10 @@ class Section:
     fields: tuple[Field, ...] = ()
 
 
-def _line(name: str, label: str, **more: Any) -> Field:
-    return Field(name, label, more.pop("sort", Sort.LINE), limit=more.pop("limit", 300), **more)
+def _build_line_field(name: str, label: str, **options: Any) -> Field:
+    return Field(
+        name, label, options.pop("sort", FieldType.LINE), limit=options.pop("limit", 300), **options
+    )
 
 
 ORGANISATION_FORMS = {
@@ -178,33 +180,33 @@ _ORGANISATION = Section(
     "Organisation",
     "Den organisation som söker och som svarar för medlen.",
     (
-        _line("name", "Organisationens namn"),
-        _line(
+        _build_line_field("name", "Organisationens namn"),
+        _build_line_field(
             "organisation_number",
             "Organisationsnummer",
-            sort=Sort.ORGANISATION_NUMBER,
+            sort=FieldType.ORGANISATION_NUMBER,
             help="Tio siffror, till exempel 222000-1933.",
         ),
-        Field("form", "Organisationsform", Sort.CHOICE, choices=ORGANISATION_FORMS),
-        Field("employees", "Antal anställda", Sort.CHOICE, choices=EMPLOYEES),
-        _line("postal_address", "Postadress"),
-        _line("visiting_address", "Besöksadress", required=False),
-        _line("telephone", "Telefon"),
-        _line("email", "E-postadress", sort=Sort.EMAIL),
-        _line("web_page", "Webbplats", required=False),
-        _line(
+        Field("form", "Organisationsform", FieldType.CHOICE, choices=ORGANISATION_FORMS),
+        Field("employees", "Antal anställda", FieldType.CHOICE, choices=EMPLOYEES),
+        _build_line_field("postal_address", "Postadress"),
+        _build_line_field("visiting_address", "Besöksadress", required=False),
+        _build_line_field("telephone", "Telefon"),
+        _build_line_field("email", "E-postadress", sort=FieldType.EMAIL),
+        _build_line_field("web_page", "Webbplats", required=False),
+        _build_line_field(
             "bankgiro",
             "Bankgiro",
-            sort=Sort.BANKGIRO,
+            sort=FieldType.BANKGIRO,
             required=False,
             help="Fyll i bankgiro eller plusgiro. Dit betalas medlen ut.",
         ),
-        _line("plusgiro", "Plusgiro", sort=Sort.PLUSGIRO, required=False),
-        _line("workplace", "Arbetsställe som ansvarar för insatsen", required=False),
-        _line(
+        _build_line_field("plusgiro", "Plusgiro", sort=FieldType.PLUSGIRO, required=False),
+        _build_line_field("workplace", "Arbetsställe som ansvarar för insatsen", required=False),
+        _build_line_field(
             "cfar",
             "CFAR-nummer",
-            sort=Sort.CFAR,
+            sort=FieldType.CFAR,
             required=False,
             help="Arbetsställets åtta siffror hos Statistiska centralbyrån.",
         ),
@@ -219,7 +221,7 @@ _CONTACTS = Section(
         Field(
             "people",
             "Personer",
-            Sort.ROWS,
+            FieldType.ROWS,
             row_word="person",
             at_least=2,
             help="Minst en kontaktperson och en behörig firmatecknare.",
@@ -227,11 +229,11 @@ _CONTACTS = Section(
                 "Anger ni personer behövs både en kontaktperson och en behörig firmatecknare."
             ),
             fields=(
-                Field("role", "Uppgift", Sort.CHOICE, choices=CONTACT_ROLES),
-                _line("name", "Namn"),
-                _line("title", "Befattning", required=False),
-                _line("telephone", "Telefon", required=False),
-                _line("email", "E-postadress", sort=Sort.EMAIL),
+                Field("role", "Uppgift", FieldType.CHOICE, choices=CONTACT_ROLES),
+                _build_line_field("name", "Namn"),
+                _build_line_field("title", "Befattning", required=False),
+                _build_line_field("telephone", "Telefon", required=False),
+                _build_line_field("email", "E-postadress", sort=FieldType.EMAIL),
             ),
         ),
     ),
@@ -242,28 +244,28 @@ _INITIATIVE = Section(
     "Insatsen",
     "Vad insatsen heter, vad den är och när och var den pågår.",
     (
-        _line("name", "Insatsens namn"),
+        _build_line_field("name", "Insatsens namn"),
         Field(
             "kind",
             "Ansökan gäller",
-            Sort.CHOICE,
+            FieldType.CHOICE,
             choices={str(k): v for k, v in KIND_WORDS.items()},
             help="En förlängning eller ändring börjar ni på från insatsen som den gäller.",
         ),
         Field(
             "direction",
             "Inriktning",
-            Sort.CHOICE,
+            FieldType.CHOICE,
             choices={str(k): v for k, v in DIRECTION_WORDS.items()},
             help="En insats som är både och söks som två.",
         ),
         Field(
             "municipalities",
             "Kommuner där insatsen pågår",
-            Sort.MUNICIPALITIES,
+            FieldType.MUNICIPALITIES,
         ),
-        _line("starts_on", "Startdatum", sort=Sort.DAY),
-        _line("ends_on", "Slutdatum", sort=Sort.DAY),
+        _build_line_field("starts_on", "Startdatum", sort=FieldType.DAY),
+        _build_line_field("ends_on", "Slutdatum", sort=FieldType.DAY),
         Field(
             "summary",
             "Sammanfattning",
@@ -291,11 +293,13 @@ _TARGET_GROUP = Section(
     "Vilka insatsen är till för. Skriv aldrig uppgifter om enskilda personer.",
     (
         Field("description", "Målgruppen"),
-        _line("age_from", "Ålder från", sort=Sort.WHOLE),
-        _line("age_to", "Ålder till", sort=Sort.WHOLE, help="Vanligen 16–64 år."),
-        _line("women", "Antal kvinnor", sort=Sort.WHOLE),
-        _line("men", "Antal män", sort=Sort.WHOLE),
-        _line("other", "Antal övriga eller okänt", sort=Sort.WHOLE, required=False),
+        _build_line_field("age_from", "Ålder från", sort=FieldType.WHOLE),
+        _build_line_field("age_to", "Ålder till", sort=FieldType.WHOLE, help="Vanligen 16–64 år."),
+        _build_line_field("women", "Antal kvinnor", sort=FieldType.WHOLE),
+        _build_line_field("men", "Antal män", sort=FieldType.WHOLE),
+        _build_line_field(
+            "other", "Antal övriga eller okänt", sort=FieldType.WHOLE, required=False
+        ),
     ),
 )
 
@@ -304,7 +308,7 @@ _PURPOSE = Section(
     "Syfte",
     "Hur insatsen hör ihop med förbundets uppgift enligt 7 § lagen om finansiell samordning.",
     (
-        Field("purposes", "Insatsen ska", Sort.CHOICES, choices=PURPOSES),
+        Field("purposes", "Insatsen ska", FieldType.CHOICES, choices=PURPOSES),
         Field("text", "Syftet med egna ord"),
     ),
 )
@@ -317,15 +321,15 @@ _GOALS = Section(
         Field(
             "goals",
             "Mål",
-            Sort.ROWS,
+            FieldType.ROWS,
             row_word="mål",
             at_least=1,
             fields=(
                 Field("goal", "Mål", limit=1_000),
-                _line("indicator", "Indikator"),
-                _line("baseline", "Utgångsläge", required=False),
-                _line("target", "Målvärde"),
-                _line("measured", "Hur och när det mäts"),
+                _build_line_field("indicator", "Indikator"),
+                _build_line_field("baseline", "Utgångsläge", required=False),
+                _build_line_field("target", "Målvärde"),
+                _build_line_field("measured", "Hur och när det mäts"),
             ),
         ),
     ),
@@ -340,14 +344,14 @@ _ACTIVITIES = Section(
         Field(
             "plan",
             "Tidplan",
-            Sort.ROWS,
+            FieldType.ROWS,
             row_word="aktivitet",
             at_least=1,
             fields=(
                 Field("activity", "Aktivitet", limit=1_000),
-                _line("starts_on", "Från", sort=Sort.DAY),
-                _line("ends_on", "Till", sort=Sort.DAY),
-                _line("responsible", "Ansvarig", required=False),
+                _build_line_field("starts_on", "Från", sort=FieldType.DAY),
+                _build_line_field("ends_on", "Till", sort=FieldType.DAY),
+                _build_line_field("responsible", "Ansvarig", required=False),
             ),
         ),
     ),
@@ -358,16 +362,16 @@ _PARTIES = Section(
     "Samverkande parter",
     "Minst två slags parter ska ha del i behovet. Två kommuner räknas som ett slag.",
     (
-        _line("owner", "Insatsägare"),
+        _build_line_field("owner", "Insatsägare"),
         Field(
             "parties",
             "Parter",
-            Sort.ROWS,
+            FieldType.ROWS,
             row_word="part",
             at_least=2,
             fields=(
-                Field("party_type", "Typ", Sort.CHOICE, choices=PARTY_CHOICES),
-                _line("name", "Organisation"),
+                Field("party_type", "Typ", FieldType.CHOICE, choices=PARTY_CHOICES),
+                _build_line_field("name", "Organisation"),
                 Field("contribution", "Vad parten bidrar med", limit=1_000),
             ),
         ),
@@ -383,12 +387,12 @@ _STAFFING = Section(
         Field(
             "posts",
             "Tjänster",
-            Sort.ROWS,
+            FieldType.ROWS,
             row_word="tjänst",
             fields=(
-                _line("post", "Tjänst"),
-                _line("percent", "Omfattning i procent", sort=Sort.WHOLE),
-                _line("employer", "Arbetsgivare", required=False),
+                _build_line_field("post", "Tjänst"),
+                _build_line_field("percent", "Omfattning i procent", sort=FieldType.WHOLE),
+                _build_line_field("employer", "Arbetsgivare", required=False),
             ),
         ),
         Field("text", "Organisation och ledning"),
@@ -420,7 +424,7 @@ _RISKS = Section(
         Field(
             "risks",
             "Risker",
-            Sort.ROWS,
+            FieldType.ROWS,
             row_word="risk",
             at_least=1,
             fields=(
@@ -436,7 +440,7 @@ _FOLLOW_UP = Section(
     "Uppföljning",
     "Hur ni följer upp och utvärderar insatsen.",
     (
-        Field("method", "Uppföljningsmetod", Sort.CHOICE, choices=FOLLOW_UP_METHODS),
+        Field("method", "Uppföljningsmetod", FieldType.CHOICE, choices=FOLLOW_UP_METHODS),
         Field("text", "Uppföljning och utvärdering"),
     ),
 )
@@ -446,17 +450,17 @@ _STATE_AID = Section(
     "Statligt stöd",
     "Stöd av mindre betydelse som organisationen har fått de senaste tre åren.",
     (
-        Field("received", "Har organisationen fått sådant stöd", Sort.YES_NO),
+        Field("received", "Har organisationen fått sådant stöd", FieldType.YES_NO),
         Field(
             "aids",
             "Stöd",
-            Sort.ROWS,
+            FieldType.ROWS,
             required=False,
             row_word="stöd",
             fields=(
-                _line("granted_on", "Beviljat", sort=Sort.DAY),
-                _line("authority", "Från"),
-                _line("euro", "Belopp i euro", sort=Sort.EURO),
+                _build_line_field("granted_on", "Beviljat", sort=FieldType.DAY),
+                _build_line_field("authority", "Från"),
+                _build_line_field("euro", "Belopp i euro", sort=FieldType.EURO),
             ),
         ),
     ),
@@ -467,9 +471,9 @@ _BUDGET = Section(
     "Budget",
     "Vad insatsen kostar, vem som betalar och vad ni söker av förbundet.",
     (
-        Field("costs", "Kostnader", Sort.ROWS, choices=COST_CATEGORIES),
-        Field("financing", "Andra som betalar", Sort.ROWS, required=False),
-        Field("applied", "Söks av förbundet", Sort.ROWS),
+        Field("costs", "Kostnader", FieldType.ROWS, choices=COST_CATEGORIES),
+        Field("financing", "Andra som betalar", FieldType.ROWS, required=False),
+        Field("applied", "Söks av förbundet", FieldType.ROWS),
     ),
 )
 
@@ -493,14 +497,18 @@ SECTIONS = (
 )
 
 
-def _in_version_2(page: Section, question: Field) -> Field:
+def _upgrade_field_to_version_2(page: Section, question: Field) -> Field:
     if question.choices is FOLLOW_UP_METHODS:
         return replace(question, choices=_FOLLOW_UP_SINCE_2023)
-    return replace(question, of_participants=page is _TARGET_GROUP and question.sort is Sort.WHOLE)
+    return replace(
+        question, of_participants=page is _TARGET_GROUP and question.sort is FieldType.WHOLE
+    )
 
 
 _VERSION_2 = tuple(
-    replace(page, fields=tuple(_in_version_2(page, one) for one in page.fields))
+    replace(
+        page, fields=tuple(_upgrade_field_to_version_2(page, question) for question in page.fields)
+    )
     for page in SECTIONS
 )
 
@@ -516,7 +524,9 @@ BUDGET = "budget"
 """The key of the page that is a table of its own kind."""
 
 
-def cost_kinds(page: Section | None) -> Mapping[str, str]:
+def get_cost_categories(page: Section | None) -> Mapping[str, str]:
     """Return the cost categories that can be chosen on a budget page."""
-    own = (one.choices for one in (page.fields if page else ()) if one.name == "costs")
-    return next(own, None) or COST_CATEGORIES
+    cost_choices = (
+        field.choices for field in (page.fields if page else ()) if field.name == "costs"
+    )
+    return next(cost_choices, None) or COST_CATEGORIES

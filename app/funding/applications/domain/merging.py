@@ -7,12 +7,12 @@ from dataclasses import dataclass
 from typing import Any
 
 from app.funding.applications.domain import budget
-from app.funding.applications.domain.differences import words
-from app.funding.applications.domain.form import BUDGET, Answers, Field, Section, Sort
+from app.funding.applications.domain.differences import format_answer
+from app.funding.applications.domain.form import BUDGET, Answers, Field, FieldType, Section
 from app.kernel.core.errors import WHOLE_VALUE_LABEL
 from app.kernel.core.money import format_kronor
 
-Both = tuple[str, str, str, str]
+ConflictRow = tuple[str, str, str, str]
 """Form field name, Swedish label, mine, theirs: as EditConflict wants them."""
 
 
@@ -25,7 +25,7 @@ class Merge:
     taken: tuple[str, ...]
 
 
-def fingerprints(answers: Answers) -> dict[str, str]:
+def compute_fingerprints(answers: Answers) -> dict[str, str]:
     """Return a short fingerprint of every answer."""
     return {name: _fingerprint(value) for name, value in answers.items()}
 
@@ -35,19 +35,19 @@ def _fingerprint(value: Any) -> str:
     return hashlib.sha256(text.encode()).hexdigest()[:16]
 
 
-_NOTHING = _fingerprint(None)
-_LINKED_SORTS = {Sort.ROWS, Sort.WHOLE, Sort.EURO, Sort.MONEY}
+_EMPTY_FINGERPRINT = _fingerprint(None)
+_LINKED_SORTS = {FieldType.ROWS, FieldType.WHOLE, FieldType.EURO, FieldType.MONEY}
 
 
-def _linked_names(section: Section, *sides: Answers) -> list[str]:
+def _list_linked_names(section: Section, *sides: Answers) -> list[str]:
     """List the answers that merge as one unit: a budget, or a page's tables and numbers."""
     if section.key == BUDGET:
         return list(dict.fromkeys(name for side in sides for name in side))
     return [field.name for field in section.fields if field.sort in _LINKED_SORTS]
 
 
-def merge(
-    section: Section, mine: Answers, theirs: Answers, seen: Mapping[str, str] | None
+def merge_answers(
+    section: Section, mine: Answers, theirs: Answers, base_fingerprints: Mapping[str, str] | None
 ) -> Merge:
     """Three-way merge my answers with those that someone else saved meanwhile (ADR 50).
 
@@ -60,14 +60,17 @@ def merge(
             name
             for name in names
             if mine.get(name) != theirs.get(name)
-            and (seen is None or seen.get(name, _NOTHING) != _fingerprint(side.get(name)))
+            and (
+                base_fingerprints is None
+                or base_fingerprints.get(name, _EMPTY_FINGERPRINT) != _fingerprint(side.get(name))
+            )
         ]
 
-    linked = _linked_names(section, mine, theirs)
-    single = [[name] for name in {**mine, **theirs} if name not in linked]
+    linked = _list_linked_names(section, mine, theirs)
+    single_groups = [[name] for name in {**mine, **theirs} if name not in linked]
     disputed: list[str] = []
     taken: list[str] = []
-    for group in [*single, linked]:
+    for group in [*single_groups, linked]:
         their_changes = list_changes(theirs, group)
         if their_changes and list_changes(mine, group):
             disputed += group
@@ -78,88 +81,106 @@ def merge(
     return Merge(answers, tuple(disputed), tuple(taken))
 
 
-def both_texts(
-    section: Section, merged: Merge, given: Answers, theirs: Answers
-) -> tuple[Both, ...]:
+def build_conflict_rows(
+    section: Section, merged: Merge, raw_answers: Answers, theirs: Answers
+) -> tuple[ConflictRow, ...]:
     """Build the conflict page's rows; a field taken from them has their text on both sides.
 
     ``raw_answers`` are my answers as typed, so that a row keeps its number. Tables and numbers are
     shown as two whole versions, one of which is chosen.
     """
-    texts: list[Both] = []
-    linked = _linked_names(section, merged.answers, theirs)
+    conflict_rows: list[ConflictRow] = []
+    linked = _list_linked_names(section, merged.answers, theirs)
     if not set(linked).isdisjoint(merged.disputed):
         versions = [_format_linked(section, side) for side in (merged.answers, theirs)]
-        texts.append(("", WHOLE_VALUE_LABEL, versions[0], versions[1]))
+        conflict_rows.append(("", WHOLE_VALUE_LABEL, versions[0], versions[1]))
     for field in () if section.key == BUDGET else section.fields:
         stored = theirs.get(field.name)
-        typed = _field_texts(field, given.get(field.name), stored)
+        field_rows = _build_field_conflict_rows(field, raw_answers.get(field.name), stored)
         if field.name in merged.taken:
-            texts += _instead(typed, _field_texts(field, stored, stored))
+            conflict_rows += _replace_conflict_rows(
+                field_rows, _build_field_conflict_rows(field, stored, stored)
+            )
         elif field.name in merged.disputed and field.name not in linked:
-            texts += typed
-    return tuple(texts)
+            conflict_rows += field_rows
+    return tuple(conflict_rows)
 
 
-def _instead(typed: list[Both], merged: list[Both]) -> tuple[Both, ...]:
+def _replace_conflict_rows(
+    typed_rows: list[ConflictRow], merged_rows: list[ConflictRow]
+) -> tuple[ConflictRow, ...]:
     """Return the merged rows, plus blanks for cells that only the typed rows had."""
-    emptied = {name: (name, label, "", "") for name, label, *_ in typed}
-    return tuple((emptied | {one[0]: one for one in merged}).values())
+    emptied = {name: (name, label, "", "") for name, label, *_ in typed_rows}
+    return tuple((emptied | {row[0]: row for row in merged_rows}).values())
 
 
-def _field_texts(field: Field, mine: Any, theirs: Any) -> list[Both]:
-    if field.sort is not Sort.ROWS:
-        return [(field.name, field.label, _typed(field, mine), _typed(field, theirs))]
-    found = []
+def _build_field_conflict_rows(field: Field, mine: Any, theirs: Any) -> list[ConflictRow]:
+    if field.sort is not FieldType.ROWS:
+        return [
+            (
+                field.name,
+                field.label,
+                _format_as_input(field, mine),
+                _format_as_input(field, theirs),
+            )
+        ]
+    conflict_rows = []
     mine, theirs = mine or [], theirs or []
     for index in range(max(len(mine), len(theirs))):
-        ours, others = (rows[index] if index < len(rows) else {} for rows in (mine, theirs))
+        my_row, their_row = (rows[index] if index < len(rows) else {} for rows in (mine, theirs))
         for column in field.fields:
-            pair = (_typed(column, ours.get(column.name)), _typed(column, others.get(column.name)))
+            pair = (
+                _format_as_input(column, my_row.get(column.name)),
+                _format_as_input(column, their_row.get(column.name)),
+            )
             if any(pair):
                 label = f"{field.label}, rad {index + 1}: {column.label}"
-                found.append((f"{field.name}-{index}-{column.name}", label, *pair))
-    return found
+                conflict_rows.append((f"{field.name}-{index}-{column.name}", label, *pair))
+    return conflict_rows
 
 
-def _typed(field: Field, value: Any) -> str:
+def _format_as_input(field: Field, value: Any) -> str:
     """Format an answer so that it can be typed again: ISO dates, choices as labels."""
-    if field.sort is Sort.DAY:
+    if field.sort is FieldType.DAY:
         return value or ""
-    if field.sort is Sort.MUNICIPALITIES:
+    if field.sort is FieldType.MUNICIPALITIES:
         return "\n".join(value or ())
-    return words(field, value)
+    return format_answer(field, value)
 
 
 def _format_linked(section: Section, answers: Answers) -> str:
     if section.key == BUDGET:
-        return _format_budget(budget.budget_of(answers))
+        return _format_budget(budget.read_budget(answers))
     lines = []
     for field in section.fields:
         value = answers.get(field.name)
-        if field.sort is Sort.ROWS and value:
+        if field.sort is FieldType.ROWS and value:
             lines.append(f"{field.label}:")
             lines += [
-                _join_cells(*(_typed(column, row.get(column.name)) for column in field.fields))
+                _join_cells(
+                    *(_format_as_input(column, row.get(column.name)) for column in field.fields)
+                )
                 for row in value
             ]
         elif field.sort in _LINKED_SORTS and value is not None:
-            lines.append(f"{field.label}: {_typed(field, value)}")
+            lines.append(f"{field.label}: {_format_as_input(field, value)}")
     return "\n".join(lines)
 
 
 def _format_budget(version: budget.ApplicationBudget) -> str:
     costs = [
         _join_cells(
-            budget.category_words(cost.category),
+            budget.get_category_label(cost.category),
             cost.text,
-            budget.payer_words(cost.financier),
+            budget.format_financier_input(cost.financier),
             *(f"{period}: {format_kronor(ore)}" for period, ore in cost.amounts.items()),
         )
         for cost in version.costs
     ]
     financing = [
-        _join_cells(payer.financier, budget.form_words(payer.form), format_kronor(payer.ore))
+        _join_cells(
+            payer.financier, budget.get_financing_form_label(payer.form), format_kronor(payer.ore)
+        )
         for payer in version.financing
     ]
     applied = [f"{year}: {format_kronor(ore)}" for year, ore in sorted(version.applied.items())]

@@ -50,7 +50,7 @@ def format_receipt(channel: Channel, day: date, given_by: str) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class Voice:
+class CountedOpinion:
     """A member organisation's opinion for the tally; ``ore`` only for a partial grant."""
 
     state: OpinionState
@@ -81,45 +81,49 @@ class Tally:
         return f"{self.answered} av {self.asked} har svarat{unity}{recused}"
 
 
-def tally(voices: Iterable[Voice]) -> Tally:
+def tally_opinions(counted_opinions: Iterable[CountedOpinion]) -> Tally:
     """Count the opinions: agreed, divided or incomplete (rule PREP).
 
     Two that differ make it divided whatever the others will say; it is agreed only when everybody
     who is not recused has said the same, with the same amount (öre) when it is in part.
     """
-    found = list(voices)
-    sent = _sent(found)
-    recused = sum(voice.state is OpinionState.RECUSED for voice in found)
-    asked = len(found) - recused
-    said = {(voice.stance, voice.ore) for voice in sent}
+    opinions = list(counted_opinions)
+    sent = _filter_sent(opinions)
+    recused_count = sum(opinion.state is OpinionState.RECUSED for opinion in opinions)
+    asked_count = len(opinions) - recused_count
+    positions = {(opinion.stance, opinion.ore) for opinion in sent}
     unity = Unity.AGREED
-    if len(said) > 1:
+    if len(positions) > 1:
         unity = Unity.DIVIDED
-    elif not sent or len(sent) < asked:
+    elif not sent or len(sent) < asked_count:
         unity = Unity.INCOMPLETE
-    return Tally(asked, len(sent), recused, unity)
+    return Tally(asked_count, len(sent), recused_count, unity)
 
 
-def _sent(voices: Iterable[Voice]) -> list[Voice]:
-    return [voice for voice in voices if voice.state is OpinionState.SENT]
+def _filter_sent(opinions: Iterable[CountedOpinion]) -> list[CountedOpinion]:
+    return [opinion for opinion in opinions if opinion.state is OpinionState.SENT]
 
 
-def proposed_position(voices: Iterable[Voice]) -> tuple[Stance | None, int | None]:
+def propose_position(opinions: Iterable[CountedOpinion]) -> tuple[Stance | None, int | None]:
     """Return the stance that most of those who answered share, with the lowest amount in öre.
 
     None when nobody has answered or when two stances have equally many (rule PREP). What it says
     is only a proposal: the group's own position is written by hand.
     """
-    sent = _sent(voices)
-    ranked = Counter(voice.stance for voice in sent).most_common(2)
+    sent = _filter_sent(opinions)
+    ranked = Counter(opinion.stance for opinion in sent).most_common(2)
     if not ranked or (len(ranked) > 1 and ranked[0][1] == ranked[1][1]):
         return None, None
     stance = ranked[0][0]
-    amounts = [v.ore for v in sent if v.stance is Stance.GRANT_IN_PART and v.ore is not None]
+    amounts = [
+        opinion.ore
+        for opinion in sent
+        if opinion.stance is Stance.GRANT_IN_PART and opinion.ore is not None
+    ]
     return stance, min(amounts) if stance is Stance.GRANT_IN_PART else None
 
 
-def position_sentence(group: str, stance: Stance | None, ore: int | None = None) -> str:
+def describe_position(group: str, stance: Stance | None, ore: int | None = None) -> str:
     """Describe a group's stance in a Swedish sentence, or say that it has none yet."""
     if stance is None:
         return f"{group} har inte tagit ställning."

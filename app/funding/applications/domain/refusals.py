@@ -127,7 +127,7 @@ Path = tuple[str | int, ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Fault:
+class AnswerError:
     """A validation error on one answer, with its Swedish message."""
 
     path: Path
@@ -138,12 +138,12 @@ class Fault:
 class AnswersRefused(DomainError):  # noqa: N818 -- an answer, like EditConflict
     """A page's answers cannot be saved; ``faults`` holds the errors by field."""
 
-    def __init__(self, faults: Sequence[Fault]) -> None:
+    def __init__(self, faults: Sequence[AnswerError]) -> None:
         super().__init__("application.answers_refused", reasons=[fault.text for fault in faults])
         self.faults = tuple(faults)
 
 
-class Faults(list[Fault]):
+class AnswerErrorList(list[AnswerError]):
     """Collects validation errors; ``fine`` are numbers confirmed not to be personnummer."""
 
     def __init__(self, fine: Collection[str] = ()) -> None:
@@ -152,14 +152,14 @@ class Faults(list[Fault]):
 
     def add(self, path: Path, code: str, **details: object) -> None:
         """Add an error with the message for its code."""
-        self.append(Fault(path, code, SENTENCES[code].format_map(details)))
+        self.append(AnswerError(path, code, SENTENCES[code].format_map(details)))
 
 
 Level = Literal["error", "warning"]
 
 
 @dataclass(frozen=True, slots=True)
-class Lack:
+class FormProblem:
     """Something missing or wrong in an application: page, field, code and message.
 
     ``field`` is the id of the field on the page: "name", "people-0-email". An error blocks
@@ -173,14 +173,14 @@ class Lack:
     level: Level = "error"
 
 
-def error(section: str, field: str, code: str, text: str) -> Lack:
+def build_error(section: str, field: str, code: str, text: str) -> FormProblem:
     """Build a problem that blocks submission."""
-    return Lack(section, field, code, text)
+    return FormProblem(section, field, code, text)
 
 
-def warning(section: str, field: str, code: str, text: str) -> Lack:
+def build_warning(section: str, field: str, code: str, text: str) -> FormProblem:
     """Build a problem that is shown but does not block submission."""
-    return Lack(section, field, code, text, "warning")
+    return FormProblem(section, field, code, text, "warning")
 
 
 KIND_CODE = "kind.nothing_to_go_on_from"

@@ -13,7 +13,7 @@ from typing import Any
 
 from app.funding.applications.domain import InitiativeDirection, changes
 from app.funding.applications.domain import form as whole
-from app.funding.applications.domain.form import Content, Field, Section, Sort
+from app.funding.applications.domain.form import Content, Field, FieldType, Section
 
 FILES = "files"
 """The page of the attachments, which is no page of the form but can be asked about too."""
@@ -52,11 +52,11 @@ class Rhythm(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class OwnQuestion:
+class CustomQuestion:
     """A question added by the association; one about an attachment has the sort ``LINE``."""
 
     label: str
-    sort: Sort = Sort.LINE
+    sort: FieldType = FieldType.LINE
     required: bool = True
     help: str = ""
     choices: tuple[str, ...] = ()
@@ -64,14 +64,14 @@ class OwnQuestion:
     @property
     def name(self) -> str:
         """The answer's field name, a hash that is the same for this question in every form."""
-        told = "\n".join((self.sort, self.label, *self.choices))
-        return f"own_{hashlib.sha256(told.encode()).hexdigest()[:8]}"
+        identity = "\n".join((self.sort, self.label, *self.choices))
+        return f"own_{hashlib.sha256(identity.encode()).hexdigest()[:8]}"
 
     @property
     def field(self) -> Field:
         """The question as a form Field."""
-        choices = {words: words for words in self.choices} or None
-        limit = 10_000 if self.sort is Sort.TEXT else 300
+        choices = {choice: choice for choice in self.choices} or None
+        limit = 10_000 if self.sort is FieldType.TEXT else 300
         return Field(
             self.name, self.label, self.sort, self.help, self.required, limit, choices=choices
         )
@@ -89,86 +89,100 @@ class TailoredForm:
     start: Start = Start.WHOLE
     left_out: frozenset[str] = frozenset()
     asks: frozenset[tuple[Place, Ask]] = frozenset()
-    own: tuple[tuple[str, OwnQuestion], ...] = ()
+    own: tuple[tuple[str, CustomQuestion], ...] = ()
     categories: tuple[str, ...] = ()
     terms: str = ""
     reports: Rhythm = Rhythm.HALF_YEAR
-    has_participants: bool = True  # follows from the answers (``as_answered``), and is never kept
+    has_participants: bool = (
+        True  # follows from the answers (``narrow_form_to_answers``), and is never kept
+    )
     change: changes.Change | None = None  # then only what changes is asked
 
-    def ask(self, page: str, name: str) -> Ask | None:
+    def get_requirement(self, page: str, name: str) -> Ask | None:
         """Return the association's setting for a question; None when it is unchanged."""
         return dict(self.asks).get((page, name))
 
-    def own_of(self, page: str) -> tuple[OwnQuestion, ...]:
+    def list_custom_questions(self, page: str) -> tuple[CustomQuestion, ...]:
         return tuple(question for key, question in self.own if key == page)
 
 
-def section(form: TailoredForm, key: str) -> Section | None:
-    return next((one for one in sections(form) if one.key == key), None)
+def find_section(form: TailoredForm, key: str) -> Section | None:
+    return next((page for page in list_sections(form) if page.key == key), None)
 
 
-def as_answered(form: TailoredForm, content: Content) -> TailoredForm:
+def narrow_form_to_answers(form: TailoredForm, content: Content) -> TailoredForm:
     """Return the form without participant questions if the initiative is structural."""
     if (content.get("initiative") or {}).get("direction") != InitiativeDirection.STRUCTURAL:
         return form
     return replace(form, has_participants=False)
 
 
-def every_section(version: int) -> tuple[Section, ...]:
+def list_selectable_sections(version: int) -> tuple[Section, ...]:
     """List the pages that an association can choose among."""
     pages = list(whole.FORMS[version])
-    at = next(place for place, page in enumerate(pages) if page.key == whole.BUDGET)
-    return (*pages[:at], _MORE, *pages[at:])
+    budget_index = next(index for index, page in enumerate(pages) if page.key == whole.BUDGET)
+    return (*pages[:budget_index], _MORE, *pages[budget_index:])
 
 
 @lru_cache(maxsize=128)
-def sections(form: TailoredForm) -> tuple[Section, ...]:
+def list_sections(form: TailoredForm) -> tuple[Section, ...]:
     """Return the pages of a form, in order."""
     if form.change:
-        return changes.pages(form.change, whole.FORMS[form.version])
-    pages = (_page(form, one) for one in every_section(form.version))
-    asked = (page for page in pages if page.fields and page.key not in form.left_out)
-    return tuple(asked if form.has_participants else map(_without_participants, asked))
+        return changes.build_change_pages(form.change, whole.FORMS[form.version])
+    pages = (_tailor_page(form, page) for page in list_selectable_sections(form.version))
+    included_pages = (page for page in pages if page.fields and page.key not in form.left_out)
+    return tuple(
+        included_pages if form.has_participants else map(_without_participants, included_pages)
+    )
 
 
 def _without_participants(page: Section) -> Section:
-    return replace(page, fields=tuple(one for one in page.fields if not one.of_participants))
+    return replace(page, fields=tuple(field for field in page.fields if not field.of_participants))
 
 
-def _page(form: TailoredForm, page: Section) -> Section:
-    own = (question.field for question in form.own_of(page.key) if page.key != whole.BUDGET)
-    return replace(page, fields=(*_fields(form, page), *own))
+def _tailor_page(form: TailoredForm, page: Section) -> Section:
+    custom_fields = (
+        question.field
+        for question in form.list_custom_questions(page.key)
+        if page.key != whole.BUDGET
+    )
+    return replace(page, fields=(*_iter_tailored_fields(form, page), *custom_fields))
 
 
-def _fields(form: TailoredForm, page: Section) -> Iterator[Field]:
-    for one in page.fields:
-        found = one
-        if (page.key, one.name) == (whole.BUDGET, "costs") and form.categories:
-            found = replace(one, choices={words: words for words in form.categories})
-        ask = form.ask(page.key, one.name)
-        if ask is Ask.REQUIRED:
-            yield replace(found, required=True, at_least=max(1, found.at_least))
-        elif ask is Ask.OPTIONAL:
+def _iter_tailored_fields(form: TailoredForm, page: Section) -> Iterator[Field]:
+    for original in page.fields:
+        field = original
+        if (page.key, original.name) == (whole.BUDGET, "costs") and form.categories:
+            field = replace(original, choices={category: category for category in form.categories})
+        requirement = form.get_requirement(page.key, original.name)
+        if requirement is Ask.REQUIRED:
+            yield replace(field, required=True, at_least=max(1, field.at_least))
+        elif requirement is Ask.OPTIONAL:
             yield replace(
-                found, required=False, at_least=0, help=found.help_when_optional or found.help
+                field, required=False, at_least=0, help=field.help_when_optional or field.help
             )
-        elif ask is None:
-            yield found
+        elif requirement is None:
+            yield field
 
 
-def attachments(form: TailoredForm) -> tuple[OwnQuestion, ...]:
-    return () if form.change else form.own_of(FILES)
+def list_requested_attachments(form: TailoredForm) -> tuple[CustomQuestion, ...]:
+    return () if form.change else form.list_custom_questions(FILES)
 
 
-def attachments_missing(form: TailoredForm, attached: Collection[str]) -> list[OwnQuestion]:
+def list_missing_attachments(
+    form: TailoredForm, attached_titles: Collection[str]
+) -> list[CustomQuestion]:
     """List the required attachments whose titles are not among those attached."""
-    return [one for one in attachments(form) if one.required and one.label not in attached]
+    return [
+        attachment
+        for attachment in list_requested_attachments(form)
+        if attachment.required and attachment.label not in attached_titles
+    ]
 
 
-def cost_categories(form: TailoredForm) -> Mapping[str, str]:
+def get_form_cost_categories(form: TailoredForm) -> Mapping[str, str]:
     """Return the cost categories that can be chosen in a form."""
-    return whole.cost_kinds(section(replace(form, change=None), whole.BUDGET))
+    return whole.get_cost_categories(find_section(replace(form, change=None), whole.BUDGET))
 
 
 _NAMES = frozenset({("organisation", "name"), ("initiative", "name"), ("initiative", "kind")})
@@ -181,7 +195,7 @@ _FOR_THE_BOARD = _NAMES | {
 }
 
 
-def always_asked(start: Start) -> frozenset[Place]:
+def get_mandatory_questions(start: Start) -> frozenset[Place]:
     """Return the questions that cannot be turned off; an idea form has fewer.
 
     Lists, decisions and agreements need them; an idea never reaches a decision.
@@ -190,7 +204,7 @@ def always_asked(start: Start) -> frozenset[Place]:
 
 
 # The questions of each preset; "?" marks an optional one.
-_READY: Mapping[Start, Mapping[str, str]] = {
+_PRESET_QUESTIONS: Mapping[Start, Mapping[str, str]] = {
     Start.SHORT: {
         "organisation": "name organisation_number telephone email bankgiro plusgiro",
         "contacts": "people",
@@ -221,79 +235,90 @@ _READY: Mapping[Start, Mapping[str, str]] = {
 }
 
 
-_THE_FILE = OwnQuestion("Ansökan", help="Er ansökan så som ni själva har skrivit den.")
+_THE_FILE = CustomQuestion("Ansökan", help="Er ansökan så som ni själva har skrivit den.")
 
 
-def ready(start: Start, version: int = whole.LATEST_FORM) -> TailoredForm:
+def build_preset_form(start: Start, version: int = whole.LATEST_FORM) -> TailoredForm:
     if start is Start.WHOLE:
         return TailoredForm(version)
-    asked, asks = _READY[start], {}
+    names_by_page, asks = _PRESET_QUESTIONS[start], {}
     for page in whole.FORMS[version]:
-        names = asked.get(page.key, "").split()
-        for one in page.fields if names else ():
-            if f"{one.name}?" in names:
-                asks[page.key, one.name] = Ask.OPTIONAL
-            elif one.name not in names:
-                asks[page.key, one.name] = Ask.OFF
-    left_out = frozenset(page.key for page in whole.FORMS[version] if page.key not in asked)
-    own = ((FILES, _THE_FILE),) if start is Start.FILE else ()
-    return TailoredForm(version, start, left_out, frozenset(asks.items()), own)
+        names = names_by_page.get(page.key, "").split()
+        for field in page.fields if names else ():
+            if f"{field.name}?" in names:
+                asks[page.key, field.name] = Ask.OPTIONAL
+            elif field.name not in names:
+                asks[page.key, field.name] = Ask.OFF
+    left_out = frozenset(page.key for page in whole.FORMS[version] if page.key not in names_by_page)
+    custom_questions = ((FILES, _THE_FILE),) if start is Start.FILE else ()
+    return TailoredForm(version, start, left_out, frozenset(asks.items()), custom_questions)
 
 
-def stored(form: TailoredForm) -> dict[str, Any] | None:
+def serialize_form(form: TailoredForm) -> dict[str, Any] | None:
     """Serialize a form's customisations for storage; None when there are none."""
     if form == TailoredForm(form.version):
         return None
     asks: dict[str, dict[str, str]] = {}
     for (page, name), ask in sorted(form.asks):
         asks.setdefault(page, {})[name] = str(ask)
-    own: dict[str, list[dict[str, Any]]] = {}
-    for page, one in form.own:
-        kept = asdict(one) | {"sort": str(one.sort), "choices": list(one.choices)}
-        own.setdefault(page, []).append(kept)
+    custom_by_page: dict[str, list[dict[str, Any]]] = {}
+    for page, question in form.own:
+        stored_question = asdict(question) | {
+            "sort": str(question.sort),
+            "choices": list(question.choices),
+        }
+        custom_by_page.setdefault(page, []).append(stored_question)
     return {
         "start": str(form.start),
         "left_out": sorted(form.left_out),
         "asks": asks,
-        "own": own,
+        "own": custom_by_page,
         "categories": list(form.categories),
         "terms": form.terms,
         "reports": str(form.reports),
-        **({"change": changes.stored(form.change)} if form.change else {}),
+        **({"change": changes.serialize_change(form.change)} if form.change else {}),
     }
 
 
-def read(version: int, kept: Mapping[str, Any] | None) -> TailoredForm:
+def deserialize_form(version: int, stored: Mapping[str, Any] | None) -> TailoredForm:
     """Rebuild a form from its version and stored customisations.
 
     Raises:
         ValueError: when it is no such thing, which only a file from elsewhere can hold.
     """
-    if not kept:
+    if not stored:
         return TailoredForm(version)
     try:
         return TailoredForm(
             version,
-            Start(kept["start"]),
-            frozenset(kept["left_out"]),
+            Start(stored["start"]),
+            frozenset(stored["left_out"]),
             frozenset(
                 ((page, name), Ask(ask))
-                for page, asks in kept["asks"].items()
+                for page, asks in stored["asks"].items()
                 for name, ask in asks.items()
             ),
-            tuple((page, _question(one)) for page, own in kept["own"].items() for one in own),
-            tuple(kept["categories"]),
-            kept["terms"],
-            Rhythm(kept["reports"]),
-            change=changes.read(kept["change"]) if "change" in kept else None,
+            tuple(
+                (page, _deserialize_question(question))
+                for page, questions in stored["own"].items()
+                for question in questions
+            ),
+            tuple(stored["categories"]),
+            stored["terms"],
+            Rhythm(stored["reports"]),
+            change=changes.deserialize_change(stored["change"]) if "change" in stored else None,
         )
     except (KeyError, TypeError, AttributeError) as error:
-        raise ValueError(kept) from error
+        raise ValueError(stored) from error
 
 
-def _question(kept: Mapping[str, Any]) -> OwnQuestion:
-    return OwnQuestion(
-        kept["label"], Sort(kept["sort"]), kept["required"], kept["help"], tuple(kept["choices"])
+def _deserialize_question(stored: Mapping[str, Any]) -> CustomQuestion:
+    return CustomQuestion(
+        stored["label"],
+        FieldType(stored["sort"]),
+        stored["required"],
+        stored["help"],
+        tuple(stored["choices"]),
     )
 
 

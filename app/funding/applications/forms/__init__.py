@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from app.funding.applications.domain import WriterPart
 from app.funding.applications.models import Application
 from app.funding.applications.notifications import get_screening_place
-from app.funding.applications.services import Colleague, explain
+from app.funding.applications.services import Colleague, approve_false_positives
 from app.kernel.core.errors import DomainError
 from app.kernel.http.authz import require_actor
 from app.kernel.http.forms import EmailField, Form, TextField
@@ -77,14 +77,14 @@ class NumbersForm(Form):
         self._refused = self._refused or error.code.endswith(".personal_number")
         super().add_domain_error(error)
 
-    def explaining(
-        self, place: str, act: Callable[Concatenate[Session, P], T]
+    def with_number_explanation(
+        self, place: str, service: Callable[Concatenate[Session, P], T]
     ) -> Callable[Concatenate[Session, P], T]:
         """Wrap a service so that the number's explanation is saved first, in its transaction."""
 
-        def explained(session: Session, /, *args: P.args, **given: P.kwargs) -> T:
+        def run_with_explanation(session: Session, /, *args: P.args, **kwargs: P.kwargs) -> T:
             reason = self.what_number.data or ""
-            explain(
+            approve_false_positives(
                 session,
                 actor=require_actor(),
                 place=place,
@@ -92,20 +92,22 @@ class NumbersForm(Form):
                 texts=self.texts(),
                 reason=reason,
             )
-            return act(session, *args, **given)
+            return service(session, *args, **kwargs)
 
-        return explained
+        return run_with_explanation
 
-    def saves(self, act: Callable[..., T], application: Application, /, **more: Any) -> T | None:
+    def save_on_submit(
+        self, service: Callable[..., T], application: Application, /, **extra_kwargs: Any
+    ) -> T | None:
         """On a valid submit, run the service for the application and return its result."""
         if not self.validate_on_submit():
             return None
-        explained = self.explaining(get_screening_place(application), act)
+        wrapped_service = self.with_number_explanation(get_screening_place(application), service)
         return self.run_for_result(
-            explained,
+            wrapped_service,
             actor=require_actor(),
             application_id=application.id,
-            **self.service_kwargs | more,
+            **self.service_kwargs | extra_kwargs,
         )
 
     @property

@@ -15,7 +15,7 @@ from app.funding.applications.domain import (
     changes,
     form,
 )
-from app.funding.applications.domain.differences import FieldChange, asked_otherwise
+from app.funding.applications.domain.differences import FieldChange, compare_with_granted
 from app.funding.applications.models import Application, ApplicationFile, Collaborator, Submission
 from app.kernel.core.actor import Actor, is_applicant, is_auditor, is_board, is_office
 from app.kernel.database import db
@@ -25,37 +25,46 @@ TOPIC = Application.own_form[("change", "topic")].as_string()
 """What a change with a short form is about, in a statement; NULL for any other application."""
 
 
-def application(session: Session, application_id: int) -> Application:
+def get_application(session: Session, application_id: int) -> Application:
     """Return the application with its case; raises NotFound."""
-    with_case = [joinedload(Application.case)]
-    return db.or_404(session.get(Application, application_id, options=with_case))
+    options = [joinedload(Application.case)]
+    return db.or_404(session.get(Application, application_id, options=options))
 
 
-def application_of_case(session: Session, case_id: int) -> Application | None:
+def find_application_for_case(session: Session, case_id: int) -> Application | None:
     """Return the case's application, ignoring imported grants; memoized."""
-    asked = select(Application).filter_by(case_id=case_id, moved_in=False)
-    return db.memoize(session, f"application of case {case_id}", lambda: session.scalar(asked))
+    query = select(Application).filter_by(case_id=case_id, moved_in=False)
+    return db.memoize(session, f"application of case {case_id}", lambda: session.scalar(query))
 
 
-def access(session: Session, application: Application) -> Access:
+def load_access(session: Session, application: Application) -> Access:
     """Load the facts about an application that the access policies check."""
-    asked, own = open_request(session, application.id), {"application_id": application.id}
+    open_completion, by_application = (
+        find_open_completion_request(session, application.id),
+        {"application_id": application.id},
+    )
     parts = session.execute(
-        select(Collaborator.person_id, Collaborator.part).filter_by(**own)
+        select(Collaborator.person_id, Collaborator.part).filter_by(**by_application)
     ).all()
     return Access(
         application_id=application.id,
         state=application.state,
         on_paper=application.on_paper,
-        completion_open=asked is not None,
+        completion_open=open_completion is not None,
         parts={person_id: part for person_id, part in parts if part is not WriterPart.FORMER},
         former=frozenset(person_id for person_id, part in parts if part is WriterPart.FORMER),
-        body_ids=frozenset(session.scalars(select(models.Preparation.body_id).filter_by(**own))),
-        asked=frozenset(point.key for point in asked.points) if asked else frozenset(),
+        body_ids=frozenset(
+            session.scalars(select(models.Preparation.body_id).filter_by(**by_application))
+        ),
+        asked=frozenset(point.key for point in open_completion.points)
+        if open_completion
+        else frozenset(),
     )
 
 
-def section_rows(session: Session, application_id: int) -> dict[str, models.ApplicationSection]:
+def map_section_rows_by_key(
+    session: Session, application_id: int
+) -> dict[str, models.ApplicationSection]:
     """Return the application's saved form sections by key."""
     rows = session.scalars(
         select(models.ApplicationSection).filter_by(application_id=application_id)
@@ -63,12 +72,12 @@ def section_rows(session: Session, application_id: int) -> dict[str, models.Appl
     return {row.key: row for row in rows}
 
 
-def answers(session: Session, application_id: int) -> dict[str, dict[str, Any]]:
+def get_answers(session: Session, application_id: int) -> dict[str, dict[str, Any]]:
     """Return all of an application's answers, by section key."""
-    return list_answers(session, [application_id])[application_id]
+    return map_answers_by_application(session, [application_id])[application_id]
 
 
-def list_answers(
+def map_answers_by_application(
     session: Session, application_ids: Sequence[int]
 ) -> dict[int, dict[str, dict[str, Any]]]:
     """Return :func:`get_answers` for several applications, by application id."""
@@ -79,7 +88,7 @@ def list_answers(
     return by_id
 
 
-def section_row(
+def find_section_row(
     session: Session, application_id: int, key: str
 ) -> models.ApplicationSection | None:
     """Return the stored answers of one page of the form, or None before the first save."""
@@ -88,7 +97,7 @@ def section_row(
     )
 
 
-def collaborators(session: Session, application_id: int) -> Sequence[Collaborator]:
+def list_collaborators(session: Session, application_id: int) -> Sequence[Collaborator]:
     """List the applicant's current collaborators, in the order they were added."""
     return session.scalars(
         select(Collaborator)
@@ -100,12 +109,14 @@ def collaborators(session: Session, application_id: int) -> Sequence[Collaborato
     ).all()
 
 
-def writers(session: Session, application_id: int) -> frozenset[int]:
+def get_collaborator_ids(session: Session, application_id: int) -> frozenset[int]:
     """Return the person ids of the applicant's current collaborators."""
-    return frozenset(one.person_id for one in collaborators(session, application_id))
+    return frozenset(
+        collaborator.person_id for collaborator in list_collaborators(session, application_id)
+    )
 
 
-def was_removed(session: Session, application: Application, person_id: int) -> bool:
+def was_collaborator_removed(session: Session, application: Application, person_id: int) -> bool:
     """Return whether the audit log shows this person being removed as a collaborator."""
     removals = session.scalars(
         select(AuditEntry.details).where(
@@ -117,7 +128,7 @@ def was_removed(session: Session, application: Application, person_id: int) -> b
     return any(details.get("person_id") == person_id for details in removals)
 
 
-def submissions(session: Session, application_id: int) -> Sequence[Submission]:
+def list_submissions(session: Session, application_id: int) -> Sequence[Submission]:
     """List the application's submissions, the latest first."""
     return session.scalars(
         select(Submission)
@@ -127,37 +138,39 @@ def submissions(session: Session, application_id: int) -> Sequence[Submission]:
     ).all()
 
 
-def counting_answers(session: Session, application_id: int) -> dict[str, Any]:
+def get_effective_answers(session: Session, application_id: int) -> dict[str, Any]:
     """Return the last submitted answers by section key, or a draft's current ones.
 
     Edits for a completion are private to the applicant until they are submitted.
     """
-    sent = select(Submission.content).filter_by(application_id=application_id)
-    last = session.scalar(sent.order_by(Submission.number.desc()).limit(1))
-    return last["sections"] if last else answers(session, application_id)
+    query = select(Submission.content).filter_by(application_id=application_id)
+    last_content = session.scalar(query.order_by(Submission.number.desc()).limit(1))
+    return last_content["sections"] if last_content else get_answers(session, application_id)
 
 
-def completion_requests(
-    session: Session, application_id: int, **only: object
+def list_completion_requests(
+    session: Session, application_id: int, **filters: object
 ) -> list[models.CompletionRequest]:
     """List the requests for completion with their points, the latest first."""
-    asked = select(models.CompletionRequest).filter_by(application_id=application_id, **only)
-    asked = asked.options(joinedload(models.CompletionRequest.points))
-    return list(session.scalars(asked.order_by(models.CompletionRequest.number.desc())).unique())
+    query = select(models.CompletionRequest).filter_by(application_id=application_id, **filters)
+    query = query.options(joinedload(models.CompletionRequest.points))
+    return list(session.scalars(query.order_by(models.CompletionRequest.number.desc())).unique())
 
 
-def open_request(session: Session, application_id: int) -> models.CompletionRequest | None:
-    found = completion_requests(session, application_id, state=CompletionState.OPEN)
-    return next(iter(found), None)
+def find_open_completion_request(
+    session: Session, application_id: int
+) -> models.CompletionRequest | None:
+    requests = list_completion_requests(session, application_id, state=CompletionState.OPEN)
+    return next(iter(requests), None)
 
 
-def application_for_update(session: Session, application_id: int) -> Application:
+def get_application_for_update(session: Session, application_id: int) -> Application:
     """Return the application, locked until the transaction ends; raises NotFound."""
-    asked = select(Application).filter_by(id=application_id).with_for_update()
-    return db.or_404(session.scalar(asked.execution_options(populate_existing=True)))
+    query = select(Application).filter_by(id=application_id).with_for_update()
+    return db.or_404(session.scalar(query.execution_options(populate_existing=True)))
 
 
-def every_file(session: Session, application_id: int) -> Sequence[ApplicationFile]:
+def list_all_attachments(session: Session, application_id: int) -> Sequence[ApplicationFile]:
     """List the attachments, including removed ones, in the order they were added."""
     return session.scalars(
         select(ApplicationFile)
@@ -167,88 +180,107 @@ def every_file(session: Session, application_id: int) -> Sequence[ApplicationFil
     ).all()
 
 
-def attached_files(session: Session, application_id: int) -> list[ApplicationFile]:
+def list_attachments(session: Session, application_id: int) -> list[ApplicationFile]:
     """List the attachments that have not been removed, in the order they were added."""
-    return [one for one in every_file(session, application_id) if one.removed_at is None]
+    return [
+        attachment
+        for attachment in list_all_attachments(session, application_id)
+        if attachment.removed_at is None
+    ]
 
 
-def files_sent(session: Session, sent: Submission) -> list[ApplicationFile]:
+def list_submitted_attachments(session: Session, submission: Submission) -> list[ApplicationFile]:
     """List a submission's attachments, one per distinct file content."""
-    by_bytes = {one.file_version.sha256: one for one in every_file(session, sent.application_id)}
-    wanted = {one["sha256"] for one in sent.content["files"]}
-    return [one for sha256, one in by_bytes.items() if sha256 in wanted]
+    by_sha256 = {
+        attachment.file_version.sha256: attachment
+        for attachment in list_all_attachments(session, submission.application_id)
+    }
+    submitted_hashes = {file_entry["sha256"] for file_entry in submission.content["files"]}
+    return [attachment for sha256, attachment in by_sha256.items() if sha256 in submitted_hashes]
 
 
-def counting_files(session: Session, access: Access) -> list[ApplicationFile]:
+def list_effective_attachments(session: Session, access: Access) -> list[ApplicationFile]:
     """List the attachments that go with :func:`get_effective_answers`."""
-    sent = submissions(session, access.application_id) if access.completion_open else ()
-    return files_sent(session, sent[0]) if sent else attached_files(session, access.application_id)
+    past_submissions = (
+        list_submissions(session, access.application_id) if access.completion_open else ()
+    )
+    return (
+        list_submitted_attachments(session, past_submissions[0])
+        if past_submissions
+        else list_attachments(session, access.application_id)
+    )
 
 
-def visible(actor: Actor) -> ColumnElement[bool]:
+def build_visibility_filter(actor: Actor) -> ColumnElement[bool]:
     """Build the SQL condition for applications that READ_APPLICATION lets an actor read."""
     registered = and_(
         Application.state != domain.ApplicationState.DRAFT, Application.case_id.is_not(None)
     )
-    ways: list[ColumnElement[bool]] = [false()]
+    conditions: list[ColumnElement[bool]] = [false()]
     if is_office(actor, None):
-        ways += [registered, Application.on_paper.is_(True)]
+        conditions += [registered, Application.on_paper.is_(True)]
     if is_auditor(actor, None):
-        ways.append(registered)
+        conditions.append(registered)
     if is_board(actor, None):
-        ways.append(Application.state.in_(domain.BOARD_SEES))
-    if bodies := [body_id for _, body_id in actor.seats if body_id is not None]:
+        conditions.append(Application.state.in_(domain.BOARD_VISIBLE_STATES))
+    if body_ids := [body_id for _, body_id in actor.seats if body_id is not None]:
         assigned = select(models.Preparation.application_id).where(
-            models.Preparation.body_id.in_(bodies)
+            models.Preparation.body_id.in_(body_ids)
         )
-        ways.append(
+        conditions.append(
             and_(Application.state != domain.ApplicationState.DRAFT, Application.id.in_(assigned))
         )
     if is_applicant(actor, None):
-        own = models.Collaborator.person_id == actor.person_id
-        ways.append(Application.id.in_(select(models.Collaborator.application_id).where(own)))
-    return and_(~Application.moved_in, or_(*ways))
+        is_own = models.Collaborator.person_id == actor.person_id
+        conditions.append(
+            Application.id.in_(select(models.Collaborator.application_id).where(is_own))
+        )
+    return and_(~Application.moved_in, or_(*conditions))
 
 
-def readable(session: Session, actor: Actor, application_ids: Collection[int]) -> set[int]:
+def filter_readable_ids(
+    session: Session, actor: Actor, application_ids: Collection[int]
+) -> set[int]:
     """Return those of the application ids that the actor may open."""
-    asked = select(Application.id).where(Application.id.in_(application_ids), visible(actor))
-    return set(session.scalars(asked))
+    query = select(Application.id).where(
+        Application.id.in_(application_ids), build_visibility_filter(actor)
+    )
+    return set(session.scalars(query))
 
 
-def case_id_of(application: Application) -> int:
+def get_case_id(application: Application) -> int:
     """Return the id of the application's case; raises NotFound before it has one."""
     return db.or_404(application.case_id)
 
 
-def chain(session: Session, application: Application) -> list[Application]:
+def list_application_chain(session: Session, application: Application) -> list[Application]:
     """List the application and the earlier ones that it continues, newest first."""
-    found = [application]
-    while found[-1].extends_id is not None:
-        found.append(session.get_one(Application, found[-1].extends_id))
-    return found
+    applications = [application]
+    while applications[-1].extends_id is not None:
+        applications.append(session.get_one(Application, applications[-1].extends_id))
+    return applications
 
 
-def inherited(session: Session, earlier: Application) -> dict[str, dict[str, Any]]:
+def get_inherited_answers(session: Session, earlier: Application) -> dict[str, dict[str, Any]]:
     """Return the answers inherited from a granted application, with its granted period."""
-    found = answers(session, earlier.id)
+    earlier_answers = get_answers(session, earlier.id)
     if earlier.topic:
-        days = {"starts_on": str(earlier.starts_on), "ends_on": str(earlier.ends_on)}
-        found["initiative"] = found["initiative"] | days
+        period = {"starts_on": str(earlier.starts_on), "ends_on": str(earlier.ends_on)}
+        earlier_answers["initiative"] = earlier_answers["initiative"] | period
     return {
-        key: one
-        for key, one in found.items()
+        key: section_answers
+        for key, section_answers in earlier_answers.items()
         if key not in {form.BUDGET, changes.CHANGE, changes.AMOUNTS}
     }
 
 
-def asked_changes(session: Session, application: Application) -> tuple[FieldChange, ...]:
+def list_requested_changes(session: Session, application: Application) -> tuple[FieldChange, ...]:
     """List the answers in which an extension or change differs from its predecessor."""
     if application.extends is None or application.topic:
         return ()
-    before = inherited(session, application.extends)
-    now = answers(session, application.id)
+    before = get_inherited_answers(session, application.extends)
+    current = get_answers(session, application.id)
     if application.kind is ApplicationKind.EXTENSION:  # its time begins where the earlier one ends
-        starts_on = now.get("initiative", {}).get("starts_on")
+        starts_on = current.get("initiative", {}).get("starts_on")
         before["initiative"] = {**before.get("initiative", {}), "starts_on": starts_on}
-    return asked_otherwise(application.form, before, now)
+    return compare_with_granted(application.form, before, current)

@@ -23,37 +23,37 @@ class CallRow:
     sent: int
 
 
-def calls(session: Session, today: date) -> list[CallRow]:
+def list_calls(session: Session, today: date) -> list[CallRow]:
     """Return every call, the latest opened first, with the number of applications."""
-    draft = Application.state == domain.ApplicationState.DRAFT
+    is_draft = Application.state == domain.ApplicationState.DRAFT
     rows = session.execute(
         select(
             Call,
-            func.count(Application.id).filter(draft),
-            func.count(Application.id).filter(~draft),
+            func.count(Application.id).filter(is_draft),
+            func.count(Application.id).filter(~is_draft),
         )
         .outerjoin(Application, Application.call_id == Call.id)
         .group_by(Call.id)
         .order_by(Call.opens_on.desc(), Call.id.desc())
     )
-    return [CallRow(one, one.state_on(today), drafts, sent) for one, drafts, sent in rows]
+    return [CallRow(call, call.state_on(today), drafts, sent) for call, drafts, sent in rows]
 
 
-def call(session: Session, call_id: int) -> Call:
+def get_call(session: Session, call_id: int) -> Call:
     """Return one call, whatever its state; raises NotFound."""
     return db.or_404(session.get(Call, call_id))
 
 
-def open_calls(session: Session, today: date) -> Sequence[Call]:
+def list_open_calls(session: Session, today: date) -> Sequence[Call]:
     """List the published calls that are open on a date, including those by invitation."""
-    rows = session.scalars(
+    published = session.scalars(
         select(Call).where(Call.published_at.is_not(None)).order_by(Call.opens_on, Call.id)
     )
-    return [one for one in rows if one.state_on(today) is CallState.OPEN]
+    return [call for call in published if call.state_on(today) is CallState.OPEN]
 
 
-def lately_closed_calls(session: Session, today: date) -> Sequence[Call]:
+def list_recently_closed_calls(session: Session, today: date) -> Sequence[Call]:
     """Return the published calls that closed within two months, the latest first."""
-    lately = Call.closes_on.between(today - timedelta(days=61), today - timedelta(days=1))
-    closed = select(Call).where(Call.published_at.is_not(None), lately)
-    return session.scalars(closed.order_by(Call.closes_on.desc(), Call.id)).all()
+    closed_recently = Call.closes_on.between(today - timedelta(days=61), today - timedelta(days=1))
+    query = select(Call).where(Call.published_at.is_not(None), closed_recently)
+    return session.scalars(query.order_by(Call.closes_on.desc(), Call.id)).all()

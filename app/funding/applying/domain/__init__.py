@@ -12,7 +12,7 @@ _OWN_S = re.compile(r"(ås|äs|fors|ums)$")
 """Endings that keep their s: Borås, Bollnäs, Degerfors, Grums."""
 
 
-def place_name(kommun: str) -> str:
+def shorten_municipality_name(kommun: str) -> str:
     """Return "Norsjö" for "Norsjö kommun", "Älvsbyn" for "Älvsbyns kommun"."""
     name = re.sub(r" (kommun|stad)$", "", kommun.strip())
     if name == kommun.strip() or not name.endswith("s") or _OWN_S.search(name):
@@ -21,7 +21,7 @@ def place_name(kommun: str) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class Promise:
+class ExpectedSchedule:
     """When the meeting plan expects preparation and decision; unknown parts are empty.
 
     ``is_prepared`` is true once the group is done. Dates before ``said_on`` are not announced as
@@ -35,26 +35,30 @@ class Promise:
     said_on: date = date.min
 
 
-def receipt_sentences(case_number: str, promise: Promise) -> tuple[str, ...]:
+def build_receipt_sentences(case_number: str, schedule: ExpectedSchedule) -> tuple[str, ...]:
     """Build a receipt's sentences: received, the case number, and any known dates."""
-    said = [
+    sentences = [
         "Vi har tagit emot er ansökan.",
         f"Den har fått diarienummer {case_number}.",
     ]
-    return (*said, way) if (way := way_ahead(promise)) else tuple(said)
+    return (
+        (*sentences, next_steps)
+        if (next_steps := describe_next_steps(schedule))
+        else tuple(sentences)
+    )
 
 
-def way_ahead(promise: Promise) -> str:
+def describe_next_steps(schedule: ExpectedSchedule) -> str:
     """Return "Den bereds av LSG den … och väntas tas upp av styrelsen den ….", or nothing."""
-    verb = "har beretts" if promise.is_prepared else "bereds"
-    prepared = f"{verb} av {promise.prepared_by}" if promise.prepared_by else ""
-    ahead = promise.prepared_on and promise.prepared_on >= promise.said_on
-    if prepared and promise.prepared_on and (ahead or promise.is_prepared):
-        prepared += f" den {format_day(promise.prepared_on)}"
+    verb = "har beretts" if schedule.is_prepared else "bereds"
+    prepared = f"{verb} av {schedule.prepared_by}" if schedule.prepared_by else ""
+    is_upcoming = schedule.prepared_on and schedule.prepared_on >= schedule.said_on
+    if prepared and schedule.prepared_on and (is_upcoming or schedule.is_prepared):
+        prepared += f" den {format_day(schedule.prepared_on)}"
     board = (
-        f"väntas tas upp av styrelsen den {format_day(promise.board_on)}"
-        if promise.board_on and promise.board_on >= promise.said_on
+        f"väntas tas upp av styrelsen den {format_day(schedule.board_on)}"
+        if schedule.board_on and schedule.board_on >= schedule.said_on
         else ""
     )
-    both = " och ".join(part for part in (prepared, board) if part)
-    return f"Den {both}." if both else ""
+    steps = " och ".join(part for part in (prepared, board) if part)
+    return f"Den {steps}." if steps else ""

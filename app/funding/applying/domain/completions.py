@@ -5,13 +5,18 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 
 from app.funding.applications.domain import PENDING, ApplicationState, changes
-from app.funding.applications.domain.tailoring import FILES, TailoredForm, every_section, sections
+from app.funding.applications.domain.tailoring import (
+    FILES,
+    TailoredForm,
+    list_sections,
+    list_selectable_sections,
+)
 from app.kernel.core.days import working_day_on_or_after
 from app.kernel.core.errors import DomainError
 
 _FILES_TITLE = "Bilagor"
 USUAL_TIME = timedelta(days=14)
-_LONGEST = 2_000  # characters of one point
+_MAX_POINT_LENGTH = 2_000  # characters of one point
 
 SENTENCES = {
     "completion.not_now": (
@@ -60,23 +65,23 @@ SENTENCES = {
 }
 
 
-def titles(form: TailoredForm) -> dict[str, str]:
+def map_section_titles(form: TailoredForm) -> dict[str, str]:
     """Map each of a form's pages, then the attachments, from key to title."""
-    return {one.key: one.title for one in sections(form)} | {FILES: _FILES_TITLE}
+    return {page.key: page.title for page in list_sections(form)} | {FILES: _FILES_TITLE}
 
 
-def every_title(version: int) -> dict[str, str]:
+def map_all_section_titles(version: int) -> dict[str, str]:
     """Map every possible page of a form version to its title, even if a call omits it."""
-    known = {one.key: one.title for one in every_section(version)}
-    return known | changes.TITLES | {FILES: _FILES_TITLE}
+    title_by_key = {page.key: page.title for page in list_selectable_sections(version)}
+    return title_by_key | changes.TITLES | {FILES: _FILES_TITLE}
 
 
-def suggested_due(today: date) -> date:
+def suggest_due_date(today: date) -> date:
     """Return the first working day at least two weeks ahead."""
     return working_day_on_or_after(today + USUAL_TIME)
 
 
-def check_request(
+def validate_request(
     *,
     form: TailoredForm,
     state: ApplicationState,
@@ -95,19 +100,19 @@ def check_request(
         raise DomainError("completion.not_now")
     if due_on <= today:
         raise DomainError("completion.due_past", field="due_on", day=due_on)
-    _check_points(titles(form), points)
+    _validate_points(map_section_titles(form), points)
 
 
-def _check_points(known: Mapping[str, str], points: Sequence[tuple[str, str]]) -> None:
+def _validate_points(title_by_key: Mapping[str, str], points: Sequence[tuple[str, str]]) -> None:
     if not points or not all(text.strip() for _, text in points):
         raise DomainError("completion.no_points", field="points")
     keys = [key for key, _ in points]
-    if not set(keys) <= known.keys():
+    if not set(keys) <= title_by_key.keys():
         raise DomainError("completion.unknown_section", field="points")
     if len(set(keys)) < len(keys):
         raise DomainError("completion.twice", field="points")
-    if any(len(text) > _LONGEST for _, text in points):
-        raise DomainError("completion.too_long", field="points", most=_LONGEST)
+    if any(len(text) > _MAX_POINT_LENGTH for _, text in points):
+        raise DomainError("completion.too_long", field="points", most=_MAX_POINT_LENGTH)
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,20 +125,20 @@ class Letter:
     link: str
 
 
-def lead_in(due_on: str) -> str:
+def format_lead_in(due_on: str) -> str:
     """Return the opening sentence of a request for completion."""
     return (
         f"För att kunna bereda ansökan behöver vi att ni kompletterar följande senast den {due_on}."
     )
 
 
-def check_wanted(until: date, last_day: date | None, today: date) -> None:
+def validate_requested_extension(until: date, last_day: date | None, today: date) -> None:
     """Refuse a requested deadline that adds no time; DomainError on ``wanted_until``."""
     if until <= max(last_day or today, today):
         raise DomainError("question.no_more_time", field="wanted_until", day=until)
 
 
-def check_given(until: date, last_day: date | None, today: date) -> None:
+def validate_granted_extension(until: date, last_day: date | None, today: date) -> None:
     """Refuse a new deadline that is past, or with no deadline to extend (``given_until``)."""
     if last_day is None:
         raise DomainError("question.nothing_to_extend", field="given_until")

@@ -5,8 +5,8 @@ from enum import StrEnum
 
 from app.kernel.core.errors import DomainError
 
-LIFE = timedelta(days=14)
-KEPT = timedelta(days=30)  # then the row and its e-mail are deleted
+LIFETIME = timedelta(days=14)
+RETENTION = timedelta(days=30)  # then the row and its e-mail are deleted
 WINDOW = timedelta(hours=24)
 MAX_WAITING_PER_APPLICATION = 10
 MAX_PER_LOGIN = 20  # within WINDOW

@@ -47,18 +47,18 @@ class StartForm(Form):
     as_file = BooleanField("Filen som kom är ansökan")
 
     @classmethod
-    def offering(
-        cls, calls: Iterable[Call], *, inherits: bool, without_call: bool, chosen: int = 0
+    def with_choices(
+        cls, calls: Iterable[Call], *, inherits: bool, without_call: bool, chosen_call_id: int = 0
     ) -> Self:
         """Build the form with its kinds and calls; an extension or change needs no call."""
-        form = cls(data={"call_id": chosen})
+        form = cls(data={"call_id": chosen_call_id})
         form.kind.choices = {
-            str(kind): words
-            for kind, words in KIND_WORDS.items()
+            str(kind): label
+            for kind, label in KIND_WORDS.items()
             if (kind in INHERITING) is inherits
         }
-        none = {_NO_CALL: "Ingen utlysning"} if without_call else {}
-        form.call_id.choices = none | {str(one.id): one.title for one in calls}
+        no_call_choice = {_NO_CALL: "Ingen utlysning"} if without_call else {}
+        form.call_id.choices = no_call_choice | {str(call.id): call.title for call in calls}
         return form
 
 
@@ -96,10 +96,10 @@ class SubmitForm(VersionForm):
     unchanged = BooleanField("Skicka in ansökan fast ingenting är ändrat")
 
     @classmethod
-    def asking(cls, version: int, *, about_nothing: bool) -> Self:
+    def for_version(cls, version: int, *, changes_nothing: bool) -> Self:
         """Build the form for a draft version, with an extra checkbox if it changes nothing."""
         form = cls(version=version)
-        if not about_nothing:
+        if not changes_nothing:
             del form.unchanged
         return form
 
@@ -136,7 +136,7 @@ class WithdrawForm(Form):
     reason = LongTextField("Skäl", limit=2000)
 
 
-class RemarkForm(NumbersForm):
+class SectionCommentForm(NumbersForm):
     """A comment to the other writers; it is never submitted with the application."""
 
     where = "kommentaren"
@@ -170,31 +170,31 @@ class AttachmentForm(NumbersForm):
     )
 
     @classmethod
-    def wanting(cls, attachments: Iterable[tailoring.OwnQuestion]) -> Self:
+    def for_requested(cls, attachments: Iterable[tailoring.CustomQuestion]) -> Self:
         """Build the form, with a choice among the requested attachments if there are any."""
         form = cls()
-        names = [one.label for one in attachments]
+        names = [attachment.label for attachment in attachments]
         if names:
-            form.wanted.choices = {one: one for one in names} | {"": "Något annat"}
+            form.wanted.choices = {name: name for name in names} | {"": "Något annat"}
         else:
             del form.wanted
         return form
 
-    def titled(self, filename: str) -> str:
+    def build_title(self, filename: str) -> str:
         """Return the title for one uploaded file; empty when its file name will do."""
         if "wanted" in self and self.wanted.data:
             return str(self.wanted.data)
         title = self.title.data or ""
-        several = title and len(self.file.data) > 1
-        return f"{title}, {PurePath(filename).stem.replace('_', ' ')}" if several else title
+        is_shared = title and len(self.file.data) > 1
+        return f"{title}, {PurePath(filename).stem.replace('_', ' ')}" if is_shared else title
 
     def texts(self) -> dict[str, Any]:
         """Return the title and the names of the files."""
-        names = [one.filename for one in self.file.data or ()]
+        names = [upload.filename for upload in self.file.data or ()]
         return {"title": self.title.data, "file": names}
 
 
-_TEXT = 4000
+_MAX_TEXT_LENGTH = 4000
 
 
 WHOLE_FORM = "whole"
@@ -206,11 +206,15 @@ class TopicForm(forms.Form):
     topic = RadioField("Vad gäller ansökan?", [InputRequired("Välj vad ansökan gäller.")])
 
     @classmethod
-    def offering(cls, *, begun: bool) -> TopicForm:
+    def with_choices(cls, *, begun: bool) -> TopicForm:
         """Build the form; an initiative that has ``begun`` can end early but not be cancelled."""
         form = cls()
         form.topic.choices = {
-            **{str(t): words for t, words in TOPIC_WORDS.items() if not begun or t != Topic.CANCEL},
+            **{
+                str(topic): label
+                for topic, label in TOPIC_WORDS.items()
+                if not begun or topic != Topic.CANCEL
+            },
             WHOLE_FORM: "Nytt innehåll, som andra mål eller en annan målgrupp",
         }
         return form
@@ -221,7 +225,7 @@ class DeclineForm(NumbersForm):
 
     where = "avståendet"
 
-    reason = forms.PrintedTextField("Skäl", "Skriv skälet till avståendet.", limit=_TEXT)
+    reason = forms.PrintedTextField("Skäl", "Skriv skälet till avståendet.", limit=_MAX_TEXT_LENGTH)
 
 
 class ContactForm(NamedForm):
@@ -230,9 +234,11 @@ class ContactForm(NamedForm):
     leaving = SelectField("Ersätter", coerce=int)
 
     @classmethod
-    def choosing(cls, people: Iterable[Collaborator]) -> Self:
+    def with_choices(cls, collaborators: Iterable[Collaborator]) -> Self:
         """Build the form with the collaborators who can be replaced."""
         form = cls()
-        those = {one.person_id: one.person.name for one in people}
-        form.leaving.choices = [(0, "Ingen, alla är kvar"), *those.items()]
+        name_by_id = {
+            collaborator.person_id: collaborator.person.name for collaborator in collaborators
+        }
+        form.leaving.choices = [(0, "Ingen, alla är kvar"), *name_by_id.items()]
         return form

@@ -6,24 +6,29 @@ from typing import Any
 
 from wtforms import FieldList, FormField
 
-from app.funding.applications.domain.answers import read_answers
+from app.funding.applications.domain.answers import parse_answers
 from app.funding.applications.domain.budget import (
     FINANCING_FORMS,
     ApplicationBudget,
-    budget_of,
-    payer_of,
-    payer_words,
+    format_financier_input,
+    parse_financier,
+    read_budget,
 )
-from app.funding.applications.domain.form import COST_CATEGORIES, Answers, Section, cost_kinds
+from app.funding.applications.domain.form import (
+    COST_CATEGORIES,
+    Answers,
+    Section,
+    get_cost_categories,
+)
 from app.funding.applications.domain.refusals import Path
-from app.funding.applications.forms.section import ListChoice, RowForm, SectionForm
+from app.funding.applications.forms.section import DropdownField, RowForm, SectionForm
 from app.kernel.http.forms import MAX_TEXT_LENGTH, MoneyField, TextField
 
 
 class CostRow(RowForm):
     """One row of costs: an amount for each period."""
 
-    category = ListChoice("Slag", COST_CATEGORIES)
+    category = DropdownField("Slag", COST_CATEGORIES)
     text = TextField("Beskrivning", limit=MAX_TEXT_LENGTH)
     financier = TextField("Betalas av", limit=MAX_TEXT_LENGTH)
     amounts = FieldList(MoneyField("Belopp"), "Belopp")
@@ -33,7 +38,7 @@ class PayerRow(RowForm):
     """One row of financing from another financier."""
 
     financier = TextField("Finansiär", limit=MAX_TEXT_LENGTH)
-    form = ListChoice("Form", FINANCING_FORMS)
+    form = DropdownField("Form", FINANCING_FORMS)
     ore = MoneyField("Belopp")
 
 
@@ -54,7 +59,7 @@ class BudgetForm(SectionForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        _square(self)
+        _pad_columns(self)
 
     def tables(self) -> list[str]:
         """Return the names of the lists of rows."""
@@ -65,23 +70,23 @@ class BudgetForm(SectionForm):
         periods = [field.data or "" for field in self.periods.entries]
         return {
             "periods": periods,
-            "costs": [_cost(row.form, periods) for row in self.costs.entries],
+            "costs": [_read_cost_row(row.form, periods) for row in self.costs.entries],
             "financing": [dict(row.form.data) for row in self.financing.entries],
             "applied": [dict(row.form.data) for row in self.applied.entries],
         }
 
-    def field_at(self, path: Path) -> Any:
+    def find_field(self, path: Path) -> Any:
         """Return the field at an answer's path, where amounts are keyed by period name."""
         names = [field.data or "" for field in self.periods.entries]
         steps = [
-            names.index(step) if "amounts" in path[:at] and step in names else step
-            for at, step in enumerate(path)
+            names.index(step) if "amounts" in path[:index] and step in names else step
+            for index, step in enumerate(path)
         ]
-        return super().field_at(tuple(steps))
+        return super().find_field(tuple(steps))
 
     def counted(self) -> ApplicationBudget:
         """Convert the current input to a budget, even if it has errors."""
-        return budget_of(read_answers(self.page, self.content())[0])
+        return read_budget(parse_answers(self.page, self.content())[0])
 
     def column_sums(self) -> list[int]:
         """Return öre by period, in the order of the columns."""
@@ -91,73 +96,77 @@ class BudgetForm(SectionForm):
         ]
 
 
-def _cost(row: Any, periods: Sequence[str]) -> dict[str, Any]:
+def _read_cost_row(row: Any, periods: Sequence[str]) -> dict[str, Any]:
     amounts: dict[str, int] = {}
     for name, field in zip(periods, row["amounts"].entries, strict=False):
         if field.data is not None:
             amounts[name] = amounts.get(name, 0) + field.data
     texts = {"category": row["category"].data, "text": row["text"].data}
-    return {**texts, "financier": payer_of(row["financier"].data or ""), "amounts": amounts}
+    return {**texts, "financier": parse_financier(row["financier"].data or ""), "amounts": amounts}
 
 
-def _square(form: BudgetForm) -> None:
+def _pad_columns(form: BudgetForm) -> None:
     """Pad the periods and each cost row's amounts to the same number of columns."""
     rows: list[Any] = [entry.form["amounts"] for entry in form.costs.entries]
-    lists: list[Any] = [form.periods, *rows]
-    columns = max(len(fields.entries) for fields in lists)
-    for fields in lists:
+    field_lists: list[Any] = [form.periods, *rows]
+    columns = max(len(fields.entries) for fields in field_lists)
+    for fields in field_lists:
         while len(fields.entries) < columns:
             fields.append_entry()
 
 
-def budget_form(page: Section, answers: Answers, version: int, initiative: Answers) -> BudgetForm:
+def build_budget_form(
+    page: Section, answers: Answers, version: int, initiative: Answers
+) -> BudgetForm:
     """Return the form filled from stored answers, or from what was posted.
 
     ``initiative`` gives the years that an empty budget begins with.
     """
-    form: BudgetForm = _class_of(page)(data=_typed(answers, _years(initiative)))
+    form: BudgetForm = _build_form_class(page)(
+        data=_to_form_data(answers, _list_default_years(initiative))
+    )
     if not form.is_submitted():
-        form.began_from(answers, version)
+        form.set_baseline(answers, version)
     return form
 
 
-def _class_of(page: Section) -> type[BudgetForm]:
-    category = _instead_of(CostRow.category, ListChoice("Slag", cost_kinds(page)))
+def _build_form_class(page: Section) -> type[BudgetForm]:
+    category = _keep_field_order(CostRow.category, DropdownField("Slag", get_cost_categories(page)))
     row = type("OwnCostRow", (CostRow,), {"category": category})
-    costs = _instead_of(BudgetForm.costs, FieldList(FormField(row), "Kostnader"))
+    costs = _keep_field_order(BudgetForm.costs, FieldList(FormField(row), "Kostnader"))
     return type("PageForm", (BudgetForm,), {"page": page, "costs": costs})
 
 
-def _instead_of(field: Any, other: Any) -> Any:
+def _keep_field_order(field: Any, replacement: Any) -> Any:
     """Give the replacement the original's creation counter, by which WTForms orders."""
-    other.creation_counter = field.creation_counter
-    return other
+    replacement.creation_counter = field.creation_counter
+    return replacement
 
 
-def _years(initiative: Answers) -> list[str]:
-    first, last = initiative.get("starts_on"), initiative.get("ends_on")
-    if not first or not last:
+def _list_default_years(initiative: Answers) -> list[str]:
+    starts_on, ends_on = initiative.get("starts_on"), initiative.get("ends_on")
+    if not starts_on or not ends_on:
         return [""]
-    years = range(int(first[:4]), int(last[:4]) + 1)
-    return [str(year) for year in years][:_MOST_YEARS]
+    years = range(int(starts_on[:4]), int(ends_on[:4]) + 1)
+    return [str(year) for year in years][:_MAX_DEFAULT_YEARS]
 
 
-_MOST_YEARS = 6
+_MAX_DEFAULT_YEARS = 6
 
 
-def _typed(answers: Answers, years: Sequence[str]) -> dict[str, Any]:
-    budget = budget_of(answers)
+def _to_form_data(answers: Answers, years: Sequence[str]) -> dict[str, Any]:
+    budget = read_budget(answers)
     periods = list(budget.periods) or list(years)
     empty_cost: Mapping[str, Any] = {"amounts": [None for _ in periods]}
     return {
         "periods": periods,
-        "costs": [_typed_cost(cost, periods) for cost in budget.costs] or [empty_cost],
-        "financing": [asdict(one) for one in budget.financing] or [{}],
+        "costs": [_cost_to_form_data(cost, periods) for cost in budget.costs] or [empty_cost],
+        "financing": [asdict(contribution) for contribution in budget.financing] or [{}],
         "applied": [{"year": str(year), "ore": ore} for year, ore in sorted(budget.applied.items())]
         or [{"year": year, "ore": None} for year in years],
     }
 
 
-def _typed_cost(cost: Any, periods: Sequence[str]) -> dict[str, Any]:
+def _cost_to_form_data(cost: Any, periods: Sequence[str]) -> dict[str, Any]:
     amounts = [cost.amounts.get(period) for period in periods]
-    return asdict(cost) | {"financier": payer_words(cost.financier), "amounts": amounts}
+    return asdict(cost) | {"financier": format_financier_input(cost.financier), "amounts": amounts}

@@ -12,10 +12,10 @@ from app.funding.applications.forms import NumbersForm
 from app.funding.applications.models import Call
 from app.kernel.http.forms import ConfirmForm, DateField, LongTextField, PrintedTextField
 
-_MOST = 2_000
+_MAX_POINT_LENGTH = 2_000
 
 
-_LETTER = 5_000
+_MAX_MESSAGE_LENGTH = 5_000
 
 
 _PREFIX = "point_"
@@ -32,7 +32,7 @@ class CompletionForm(NumbersForm):
         description="Den sökande påminns tre dagar före och två dagar efter.",
     )
     message = PrintedTextField(
-        "Övrig information", limit=_MOST, description="Står efter punkterna i begäran."
+        "Övrig information", limit=_MAX_POINT_LENGTH, description="Står efter punkterna i begäran."
     )
 
     @classmethod
@@ -42,18 +42,18 @@ class CompletionForm(NumbersForm):
         """Return the form with a field for each part; ``suggested`` are texts to begin with."""
         parts = {
             f"{_PREFIX}{key}": PrintedTextField(
-                f"Vad som saknas under {title}, och varför det behövs", limit=_MOST
+                f"Vad som saknas under {title}, och varför det behövs", limit=_MAX_POINT_LENGTH
             )
             for key, title in titles.items()
         }
-        made = cls.with_fields(parts)
-        for field in made.parts().values():
+        form = cls.with_fields(parts)
+        for field in form.parts().values():
             field.flags.optional = False  # that a part may be left empty is said once, at the top
-        if not made.is_submitted():
-            made.due_on.data = due_on
+        if not form.is_submitted():
+            form.due_on.data = due_on
             for key, text in suggested.items():
-                made[f"{_PREFIX}{key}"].data = text
-        return made
+                form[f"{_PREFIX}{key}"].data = text
+        return form
 
     def parts(self) -> dict[str, Field]:
         """Return the field of each part, by its key."""
@@ -73,7 +73,7 @@ class CompletionForm(NumbersForm):
         }
 
 
-class WholeForm(NumbersForm):
+class FullApplicationRequestForm(NumbersForm):
     """The form and due date for turning an idea into a full application."""
 
     where = "begäran om en ansökan"
@@ -82,31 +82,31 @@ class WholeForm(NumbersForm):
     due_on = DateField("Svar senast", "Fyll i senast vilken dag ansökan ska ha kommit.")
     message = LongTextField(
         "Övrig information",
-        limit=_MOST,
+        limit=_MAX_POINT_LENGTH,
         default="Vi vill att ni går vidare med idén. Det ni redan har skrivit följer med.",
     )
 
     @classmethod
-    def choosing(cls, calls: Iterable[Call], due_on: date) -> Self:
+    def with_choices(cls, calls: Iterable[Call], due_on: date) -> Self:
         """Build the form, offering the preset forms and the calls' customised forms."""
         form = cls(due_on=due_on)
-        ready = {str(start): START_WORDS[start] for start in (Start.WHOLE, Start.SHORT)}
-        form.asks.choices = ready | {
-            str(one.id): f"Som i utlysningen {one.title}"
-            for one in calls
-            if one.own_form and one.form.start in {Start.WHOLE, Start.SHORT}
+        preset_choices = {str(start): START_WORDS[start] for start in (Start.WHOLE, Start.SHORT)}
+        form.asks.choices = preset_choices | {
+            str(call.id): f"Som i utlysningen {call.title}"
+            for call in calls
+            if call.own_form and call.form.start in {Start.WHOLE, Start.SHORT}
         }
         return form
 
 
-class WordsForm(NumbersForm, ConfirmForm):
+class CompletionReplyForm(NumbersForm, ConfirmForm):
     """The applicant's free-text reply, beside the changed answers or instead of them."""
 
     where = "svaret"
 
     text = LongTextField(
         "Svar med egna ord",
-        limit=_LETTER,
+        limit=_MAX_MESSAGE_LENGTH,
         description="Skriv här om något inte kan ändras i ansökan, och varför.",
     )
 
@@ -117,7 +117,7 @@ class QuestionForm(NumbersForm):
     where = "frågan"
 
     text = LongTextField(
-        "Fråga", "Skriv vad ni undrar, eller varför ni behöver mer tid.", limit=_LETTER
+        "Fråga", "Skriv vad ni undrar, eller varför ni behöver mer tid.", limit=_MAX_MESSAGE_LENGTH
     )
     wanted_until = DateField("Vi behöver tid till och med")
 
@@ -127,5 +127,5 @@ class AnswerForm(NumbersForm):
 
     where = "svaret"
 
-    text = LongTextField("Svar", "Skriv ett svar.", limit=_LETTER)
+    text = LongTextField("Svar", "Skriv ett svar.", limit=_MAX_MESSAGE_LENGTH)
     given_until = DateField("Ny sista dag", description="Lämna tomt om den gamla ska gälla.")

@@ -11,10 +11,10 @@ from app.funding.applications.domain import PART_WORDS, Access, WriterPart
 from app.funding.applications.models import Application
 from app.funding.applying import queries, routes
 from app.funding.applying.domain import completions
-from app.funding.applying.forms import ColleagueForm, ContactForm, PartForm, RemarkForm
+from app.funding.applying.forms import ColleagueForm, ContactForm, PartForm, SectionCommentForm
 from app.funding.applying.services import collaborators as services
 from app.funding.applying.services import invitations
-from app.funding.applying.services.collaborators import remarks_place, replace_contact
+from app.funding.applying.services.collaborators import get_comments_place, replace_contact
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.forms import Form
@@ -24,99 +24,109 @@ _PEOPLE = f"{application_routes.ONE}/medarbetare"
 _PERSON = f"{_PEOPLE}/<int:person_id>"
 
 
-@application_routes.view(_PEOPLE, policies.READ_APPLICATION, GET_POST)
+@application_routes.application_view(_PEOPLE, policies.READ_APPLICATION, GET_POST)
 def collaborators(application: Application, access: Access) -> ViewResponse:
     """List an application's collaborators; on POST, invite a colleague."""
     form = ColleagueForm()
     if form.is_submitted():
-        application_routes.opened(application.id, policies.SUBMIT_APPLICATION)
+        application_routes.get_application_or_404(application.id, policies.SUBMIT_APPLICATION)
     if form.run_on_submit(invitations.invite, application_id=application.id):
         message = f"Inbjudan till {form.email.data} väntar på svar."
-        return application_routes.see_page("applications.collaborators", application.id, message)
-    return _people_page(application, access, form)
+        return application_routes.redirect_to_page(
+            "applications.collaborators", application.id, message
+        )
+    return _render_collaborators_page(application, access, form)
 
 
-@application_routes.view(
+@application_routes.application_view(
     f"{application_routes.ONE}/inbjudningar/<int:invitation_id>/aterkalla",
     policies.SUBMIT_APPLICATION,
     application_routes.POST,
 )
 def withdraw_invitation(application: Application, _: Access, invitation_id: int) -> ViewResponse:
     with db.transaction() as session:
-        invitations.withdraw(
+        invitations.withdraw_invitation(
             session,
             actor=require_actor(),
             application_id=application.id,
             invitation_id=invitation_id,
         )
     message = "Inbjudan gäller inte längre."
-    return application_routes.see_page("applications.collaborators", application.id, message)
+    return application_routes.redirect_to_page(
+        "applications.collaborators", application.id, message
+    )
 
 
-def _inviting(application_id: int) -> dict[str, Any]:
+def _build_invitation_kwargs(application_id: int) -> dict[str, Any]:
     """Build the service arguments for inviting a person and e-mailing them the links."""
-    page = application_routes.application_page(application_id)
+    application_url = application_routes.build_application_url(application_id)
     return {
         "application_id": application_id,
-        "link_of": application_routes.login_link,
-        "page": page,
+        "link_of": application_routes.build_invitation_url,
+        "page": application_url,
     }
 
 
-def _people_page(application: Application, access: Access, form: ColleagueForm) -> ViewResponse:
-    found = application_queries.collaborators(db.session(), application.id)
+def _render_collaborators_page(
+    application: Application, access: Access, form: ColleagueForm
+) -> ViewResponse:
+    current_collaborators = application_queries.list_collaborators(db.session(), application.id)
     forms = {
-        one.person_id: PartForm(formdata=None, prefix=f"p{one.person_id}-", part=str(one.part))
-        for one in found
+        collaborator.person_id: PartForm(
+            formdata=None, prefix=f"p{collaborator.person_id}-", part=str(collaborator.part)
+        )
+        for collaborator in current_collaborators
     }
     return form.render(
         "funding/applying/collaborators.html",
         application=application,
         leads=require_actor().may(policies.SUBMIT_APPLICATION, access),
-        people=found,
-        only_submitter=services.find_only_submitter(found),
+        people=current_collaborators,
+        only_submitter=services.find_only_submitter(current_collaborators),
         invitations=queries.list_invitations(db.session(), application.id),
         words=PART_WORDS,
         forms=forms,
     )
 
 
-@application_routes.view(f"{_PERSON}/uppgift", policies.SUBMIT_APPLICATION, application_routes.POST)
+@application_routes.application_view(
+    f"{_PERSON}/uppgift", policies.SUBMIT_APPLICATION, application_routes.POST
+)
 def collaborator_part(application: Application, access: Access, person_id: int) -> ViewResponse:
     """Change what one colleague may do."""
-    form, refused = PartForm(prefix=f"p{person_id}-"), ColleagueForm(formdata=None)
-    if form.validate_on_submit() and refused.run_service(
+    form, page_form = PartForm(prefix=f"p{person_id}-"), ColleagueForm(formdata=None)
+    if form.validate_on_submit() and page_form.run_service(
         services.change_part,
         actor=require_actor(),
         application_id=application.id,
         person_id=person_id,
         part=WriterPart(form.part.data),
     ):
-        return application_routes.see_page(
+        return application_routes.redirect_to_page(
             "applications.collaborators", application.id, "Uppgiften är ändrad."
         )
-    refused.general_errors += [text for _, text in form.summary_errors]
-    return _people_page(application, access, refused)
+    page_form.general_errors += [text for _, text in form.summary_errors]
+    return _render_collaborators_page(application, access, page_form)
 
 
-@application_routes.view(f"{_PERSON}/ta-bort", policies.COMMENT_APPLICATION, GET_POST)
+@application_routes.application_view(f"{_PERSON}/ta-bort", policies.COMMENT_APPLICATION, GET_POST)
 def collaborator_remove(application: Application, _: Access, person_id: int) -> ViewResponse:
     """Confirm, then remove a collaborator. Anyone may leave; submitters remove others."""
-    leaves = person_id == require_actor().person_id
-    if not leaves:
-        application_routes.opened(application.id, policies.SUBMIT_APPLICATION)
-    person = services.colleague(db.session(), application.id, person_id).person
+    is_self = person_id == require_actor().person_id
+    if not is_self:
+        application_routes.get_application_or_404(application.id, policies.SUBMIT_APPLICATION)
+    person = services.get_collaborator(db.session(), application.id, person_id).person
     form = Form()
     if form.run_on_submit(
         services.remove_collaborator, application_id=application.id, person_id=person_id
     ):
-        if leaves:
+        if is_self:
             flash("Du har lämnat ansökan.", "success")
             return redirect_to("applications.index")
         flash(f"{person.name} arbetar inte längre med ansökan.", "success")
-        return application_routes.see_page("applications.collaborators", application.id)
-    page = "funding/applying/collaborator_remove.html"
-    return form.render(page, application=application, person=person, leaves=leaves)
+        return application_routes.redirect_to_page("applications.collaborators", application.id)
+    template = "funding/applying/collaborator_remove.html"
+    return form.render(template, application=application, person=person, leaves=is_self)
 
 
 @application_routes.pages.route(f"{application_routes.ONE}/byt-kontakt", methods=GET_POST)
@@ -124,51 +134,59 @@ def collaborator_remove(application: Application, _: Access, person_id: int) -> 
 def change_contact(application_id: int) -> ViewResponse:
     """Let the office replace an application's contact, seeing only name and writers."""
     session = db.session()
-    found = application_queries.application(session, application_id)
-    form = ContactForm.choosing(application_queries.collaborators(session, application_id))
+    application = application_queries.get_application(session, application_id)
+    form = ContactForm.with_choices(application_queries.list_collaborators(session, application_id))
     if form.run_on_submit(
-        replace_contact, leaving_id=form.leaving.data or None, **_inviting(found.id)
+        replace_contact,
+        leaving_id=form.leaving.data or None,
+        **_build_invitation_kwargs(application.id),
     ):
-        return application_routes.back_from("applications.change_contact", found, form.mailed)
-    return form.render("funding/applying/contact.html", application=found)
+        return application_routes.redirect_to_workspace_or_back(
+            "applications.change_contact", application, form.mailed
+        )
+    return form.render("funding/applying/contact.html", application=application)
 
 
-def remarks_on(application_id: int, key: str) -> dict[str, object]:
+def load_comments_context(application_id: int, key: str) -> dict[str, object]:
     """Return a page's comments and a blank comment form, for ``remarks_box``."""
-    found = queries.comments(db.session(), application_id, key)
-    return {"key": key, "found": found, "form": RemarkForm(formdata=None)}
+    comments = queries.list_comments(db.session(), application_id, key)
+    return {"key": key, "found": comments, "form": SectionCommentForm(formdata=None)}
 
 
-@application_routes.view(
+@application_routes.application_view(
     f"{application_routes.ONE}/del/<key>/kommentar",
     policies.COMMENT_APPLICATION,
     application_routes.POST,
 )
-def comment(found: Application, _: Access, key: str) -> ViewResponse:
+def comment(application: Application, _: Access, key: str) -> ViewResponse:
     """Add a comment on one page of the form."""
-    title = db.or_404(completions.titles(found.form).get(key))
-    form = RemarkForm()
-    add = form.explaining(remarks_place(found.id), services.add_comment)
-    if form.run_on_submit(add, application_id=found.id, key=key):
-        return routes.see_part(found.id, key, "Kommentaren är sparad.")
+    title = db.or_404(completions.map_section_titles(application.form).get(key))
+    form = SectionCommentForm()
+    add_comment = form.with_number_explanation(
+        get_comments_place(application.id), services.add_comment
+    )
+    if form.run_on_submit(add_comment, application_id=application.id, key=key):
+        return routes.redirect_to_section(application.id, key, "Kommentaren är sparad.")
     return form.render(
         "funding/applying/comment.html",
-        application=found,
+        application=application,
         title=title,
         key=key,
-        back=application_routes.part_address(found.id, key),
+        back=application_routes.build_section_url(application.id, key),
     )
 
 
-@application_routes.view(
+@application_routes.application_view(
     f"{application_routes.ONE}/kommentar/<int:comment_id>/klar",
     policies.COMMENT_APPLICATION,
     application_routes.POST,
 )
-def settle_comment(found: Application, _: Access, comment_id: int) -> ViewResponse:
+def settle_comment(application: Application, _: Access, comment_id: int) -> ViewResponse:
     """Mark a comment as settled."""
     with db.transaction() as session:
         settled = services.settle_comment(
-            session, actor=require_actor(), application_id=found.id, comment_id=comment_id
+            session, actor=require_actor(), application_id=application.id, comment_id=comment_id
         )
-    return routes.see_part(found.id, settled.key, "Kommentaren är markerad som klar.")
+    return routes.redirect_to_section(
+        application.id, settled.key, "Kommentaren är markerad som klar."
+    )

@@ -19,12 +19,26 @@ from app.funding.applications.domain import (
     refusals,
     tailoring,
 )
-from app.funding.applications.domain.budget import disagreement
-from app.funding.applications.domain.changes import AMOUNTS, Change, amount_name, by_year
-from app.funding.applications.domain.form import BUDGET, Answers, Section, Sort
-from app.funding.applications.domain.tailoring import FILES, TailoredForm, as_answered, attachments
-from app.funding.applications.forms.rows import moved_form
-from app.funding.applications.forms.section import SectionForm, form_of, pack_fingerprints
+from app.funding.applications.domain.budget import describe_imbalance
+from app.funding.applications.domain.changes import (
+    AMOUNTS,
+    Change,
+    get_amount_field_name,
+    sum_by_year,
+)
+from app.funding.applications.domain.form import BUDGET, Answers, FieldType, Section
+from app.funding.applications.domain.tailoring import (
+    FILES,
+    TailoredForm,
+    list_requested_attachments,
+    narrow_form_to_answers,
+)
+from app.funding.applications.forms.rows import rebuild_form_after_row_action
+from app.funding.applications.forms.section import (
+    SectionForm,
+    build_section_form,
+    pack_fingerprints,
+)
 from app.funding.applications.models import Application, ApplicationSection
 from app.funding.applications.policies import (
     COMMENT_APPLICATION,
@@ -32,13 +46,13 @@ from app.funding.applications.policies import (
     WRITE_APPLICATION,
 )
 from app.funding.applying import queries, routes
-from app.funding.applying.domain.checks import Progress, SectionState, progress
-from app.funding.applying.domain.completions import titles
+from app.funding.applying.domain.checks import Progress, SectionState, compute_progress
+from app.funding.applying.domain.completions import map_section_titles
 from app.funding.applying.forms import AttachmentForm
-from app.funding.applying.forms.budget import BudgetForm, budget_form
+from app.funding.applying.forms.budget import BudgetForm, build_budget_form
 from app.funding.applying.routes import collaborators
 from app.funding.applying.services import drafts
-from app.funding.applying.services.submissions import check
+from app.funding.applying.services.submissions import check_answers
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
@@ -47,7 +61,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, autosave_failed, autosav
 
 Rows = Mapping[str, ApplicationSection]
 
-_WORDS = {
+_STATE_LABELS = {
     SectionState.UNTOUCHED: "inte påbörjad",
     SectionState.MISSING: "något saknas",
     SectionState.WARNED: "klar, med en påminnelse",
@@ -56,13 +70,13 @@ _WORDS = {
 
 
 @dataclass(frozen=True)
-class Parts:
+class FormNavigation:
     """Data shared by an application's form pages: titles, progress and what is editable."""
 
     application: Application
     titles: Mapping[str, str]
     states: Mapping[str, SectionState]
-    lacks: Sequence[refusals.Lack]
+    lacks: Sequence[refusals.FormProblem]
     writable: bool
     asked: Mapping[str, str]
     waiting: Mapping[str, int]
@@ -71,90 +85,94 @@ class Parts:
     @property
     def progress(self) -> Progress:
         """Return how many parts are done."""
-        return progress(self.states)
+        return compute_progress(self.states)
 
-    def of(self, key: str) -> list[refusals.Lack]:
+    def list_problems(self, key: str) -> list[refusals.FormProblem]:
         """List the problems on one page."""
-        return [lack for lack in self.lacks if lack.section == key]
+        return [problem for problem in self.lacks if problem.section == key]
 
-    def around(self, key: str) -> dict[str, Any]:
+    def build_page_context(self, key: str) -> dict[str, Any]:
         """Build the template context around one page: menu, comments and neighbour links."""
         keys = [None, *self.titles, None]
-        at = keys.index(key)
+        index = keys.index(key)
         return {
             "application": self.application,
             "parts": self,
-            "items": [self._item(one, current=one == key) for one in self.titles],
-            "remarks": collaborators.remarks_on(self.application.id, key),
+            "items": [
+                self._build_menu_item(page_key, current=page_key == key) for page_key in self.titles
+            ],
+            "remarks": collaborators.load_comments_context(self.application.id, key),
             "asked": self.asked.get(key, ""),
-            "previous": self._link(keys[at - 1]),
-            "following": self._link(keys[at + 1]),
+            "previous": self._build_link(keys[index - 1]),
+            "following": self._build_link(keys[index + 1]),
         }
 
-    def _link(self, key: str | None) -> tuple[str, str] | None:
+    def _build_link(self, key: str | None) -> tuple[str, str] | None:
         """Return (URL, title) of a page, or None without a key."""
         return (
-            (application_routes.part_address(self.application.id, key), self.titles[key])
+            (application_routes.build_section_url(self.application.id, key), self.titles[key])
             if key
             else None
         )
 
-    def _item(self, key: str, *, current: bool) -> dict[str, Any]:
-        kind, word = self._mark(key)
-        if number := self.waiting.get(key, 0):
-            word = f"{word}, {number} {'kommentar' if number == 1 else 'kommentarer'}"
-        address = application_routes.part_address(self.application.id, key)
+    def _build_menu_item(self, key: str, *, current: bool) -> dict[str, Any]:
+        kind, label = self._get_status(key)
+        if comment_count := self.waiting.get(key, 0):
+            label = (
+                f"{label}, {comment_count} {'kommentar' if comment_count == 1 else 'kommentarer'}"
+            )
+        url = application_routes.build_section_url(self.application.id, key)
         text = self.titles[key]
-        return {"href": address, "text": text, "state": kind, "word": word, "current": current}
+        return {"href": url, "text": text, "state": kind, "word": label, "current": current}
 
-    def _mark(self, key: str) -> tuple[str, str]:
+    def _get_status(self, key: str) -> tuple[str, str]:
         if self.asked:
             return ("missing", "ska kompletteras") if key in self.asked else ("locked", "låst")
-        if key == FILES and self.of(FILES):
+        if key == FILES and self.list_problems(FILES):
             return "missing", "något saknas"
         if key == FILES:
-            word = "en bilaga" if self.files == 1 else f"{self.files} bilagor"
-            return ("done", word) if self.files else ("coming", "valfritt")
-        return str(self.states[key]), _WORDS[self.states[key]]
+            label = "en bilaga" if self.files == 1 else f"{self.files} bilagor"
+            return ("done", label) if self.files else ("coming", "valfritt")
+        return str(self.states[key]), _STATE_LABELS[self.states[key]]
 
 
-def _parts(application: Application, access: Access, rows: Rows) -> Parts:
+def _load_navigation(application: Application, access: Access, rows: Rows) -> FormNavigation:
     """Load the current state of an application's pages for the form's navigation."""
     session = db.session()
-    checked = check(session, application, {key: row.content for key, row in rows.items()})
-    asked = (
-        application_queries.open_request(session, application.id)
+    checked = check_answers(session, application, {key: row.content for key, row in rows.items()})
+    open_request = (
+        application_queries.find_open_completion_request(session, application.id)
         if access.completion_open
         else None
     )
-    return Parts(
+    return FormNavigation(
         application=application,
-        titles=titles(application.form),
+        titles=map_section_titles(application.form),
         states=checked.states,
         lacks=checked.lacks,
         writable=access.can_be_written,
-        asked={point.key: point.text for point in asked.points} if asked else {},
-        waiting=queries.unsettled_comments(session, application.id),
-        files=len(application_queries.attached_files(session, application.id)),
+        asked={point.key: point.text for point in open_request.points} if open_request else {},
+        waiting=queries.count_unsettled_comments(session, application.id),
+        files=len(application_queries.list_attachments(session, application.id)),
     )
 
 
 _PAGE = f"{application_routes.ONE}/del/<key>"
 
 
-@application_routes.view(_PAGE, COMMENT_APPLICATION)
-def section(found: Application, access: Access, key: str) -> ViewResponse:
+@application_routes.application_view(_PAGE, COMMENT_APPLICATION)
+def section(application: Application, access: Access, key: str) -> ViewResponse:
     """Show one form page: editable for those who may write, otherwise read-only."""
-    rows = application_queries.section_rows(db.session(), found.id)
-    page = db.or_404(tailoring.section(_asked(found, rows), key))
-    parts = _parts(found, access, rows)
-    if access.opens(key) and require_actor().may(WRITE_APPLICATION, access):
-        return _shown(page, parts, _form(found, page, rows))
+    rows = application_queries.map_section_rows_by_key(db.session(), application.id)
+    page = db.or_404(tailoring.find_section(_get_narrowed_form(application, rows), key))
+    navigation = _load_navigation(application, access, rows)
+    if access.can_edit_page(key) and require_actor().may(WRITE_APPLICATION, access):
+        return _render_section_page(page, navigation, _build_page_form(application, page, rows))
     return render_template(
         "funding/applying/section_read.html",
         page=page,
-        answers=differences.shown_section(page, _answers(rows, key)),
-        **parts.around(key),
+        answers=differences.format_section_answers(page, _get_section_answers(rows, key)),
+        **navigation.build_page_context(key),
     )
 
 
@@ -162,14 +180,16 @@ def section(found: Application, access: Access, key: str) -> ViewResponse:
 @requires(WRITE_APPLICATION)
 def save_section(application_id: int, key: str) -> ViewResponse:
     """Save one form page, manually or by autosave; also handles the row buttons."""
-    found, access = application_routes.opened(application_id, COMMENT_APPLICATION)
+    application, access = application_routes.get_application_or_404(
+        application_id, COMMENT_APPLICATION
+    )
     authorize(WRITE_APPLICATION, access)
-    rows = application_queries.section_rows(db.session(), found.id)
-    page = db.or_404(tailoring.section(_asked(found, rows), key))
-    form = _form(found, page, rows)
-    act = request.form.get("do", "")
-    if moved := moved_form(form, MultiDict(request.form), act):
-        return _shown(page, _parts(found, access, rows), moved)
+    rows = application_queries.map_section_rows_by_key(db.session(), application.id)
+    page = db.or_404(tailoring.find_section(_get_narrowed_form(application, rows), key))
+    form = _build_page_form(application, page, rows)
+    action = request.form.get("do", "")
+    if rebuilt_form := rebuild_form_after_row_action(form, MultiDict(request.form), action):
+        return _render_section_page(page, _load_navigation(application, access, rows), rebuilt_form)
     if form.validate_on_submit() and (
         row := form.run_for_result(
             drafts.save_section,
@@ -184,97 +204,112 @@ def save_section(application_id: int, key: str) -> ViewResponse:
         )
     ):
         if wants_json():
-            return _kept(form, row)
+            return _build_autosave_response(form, row)
         flash(f"Delen {page.title} är sparad.", "success")
-        return _onwards(found, access, key) if act == "next" else routes.see_part(found.id, key)
+        return (
+            _redirect_to_next_page(application, access, key)
+            if action == "next"
+            else routes.redirect_to_section(application.id, key)
+        )
     if wants_json():
         return autosave_failed(form)
-    return _shown(page, _parts(found, access, rows), form)
+    return _render_section_page(page, _load_navigation(application, access, rows), form)
 
 
-def _asked(application: Application, rows: Rows) -> TailoredForm:
-    return as_answered(application.form, {key: row.content for key, row in rows.items()})
+def _get_narrowed_form(application: Application, rows: Rows) -> TailoredForm:
+    return narrow_form_to_answers(application.form, {key: row.content for key, row in rows.items()})
 
 
-def _answers(rows: Rows, key: str) -> Answers:
+def _get_section_answers(rows: Rows, key: str) -> Answers:
     return rows[key].content if key in rows else {}
 
 
-def _form(application: Application, page: Section, rows: Rows) -> SectionForm:
-    answers = _answers(rows, page.key)
+def _build_page_form(application: Application, page: Section, rows: Rows) -> SectionForm:
+    answers = _get_section_answers(rows, page.key)
     version = rows[page.key].version_id if page.key in rows else 0
     if page.key == BUDGET:
-        return budget_form(page, answers, version, _answers(rows, "initiative"))
+        return build_budget_form(page, answers, version, _get_section_answers(rows, "initiative"))
     if page.key == "initiative" and not answers:
         answers = {"kind": str(application.kind)}
-    asks_places = any(field.sort is Sort.MUNICIPALITIES for field in page.fields)
-    places = queries.places(db.session(), clock.today()) if asks_places else []
-    asked = _asked(application, rows)
-    return form_of(asked, page.key, places=places, answers=answers, version=version)
+    asks_places = any(field.sort is FieldType.MUNICIPALITIES for field in page.fields)
+    places = queries.list_municipality_names(db.session(), clock.today()) if asks_places else []
+    tailored_form = _get_narrowed_form(application, rows)
+    return build_section_form(
+        tailored_form, page.key, places=places, answers=answers, version=version
+    )
 
 
-def _kept(form: SectionForm, row: ApplicationSection) -> ViewResponse:
+def _build_autosave_response(form: SectionForm, row: ApplicationSection) -> ViewResponse:
     """Build the autosave response.
 
     If someone else's edits were merged in, they are not on this screen, so the next save still
     builds on the old version.
     """
-    seen = form.seen_after_saving()
-    is_current = seen == merging.fingerprints(row.content)
+    fingerprints = form.compute_saved_fingerprints()
+    is_current = fingerprints == merging.compute_fingerprints(row.content)
     version = row.version_id if is_current else form.version.data or 0
-    return autosave_ok(form, version=version, hidden={"seen": pack_fingerprints(seen)})
+    return autosave_ok(form, version=version, hidden={"seen": pack_fingerprints(fingerprints)})
 
 
-def _onwards(application: Application, access: Access, key: str) -> ViewResponse:
+def _redirect_to_next_page(application: Application, access: Access, key: str) -> ViewResponse:
     """Redirect to the next editable page, or after the last to the completion request."""
-    session, keys = db.session(), list(titles(application.form))
+    session, keys = db.session(), list(map_section_titles(application.form))
 
-    for following in keys[keys.index(key) + 1 :]:
-        if following == FILES and application.topic and not access.handed_in:  # none is asked for
-            return application_routes.see_page("applications.check", application.id)
-        if access.opens(following):
-            return routes.see_part(application.id, following)
-    number = db.or_404(application_queries.open_request(session, application.id)).number
-    return application_routes.see_page("applications.completion", application.id, number=number)
+    for next_key in keys[keys.index(key) + 1 :]:
+        if next_key == FILES and application.topic and not access.handed_in:  # none is asked for
+            return application_routes.redirect_to_page("applications.check", application.id)
+        if access.can_edit_page(next_key):
+            return routes.redirect_to_section(application.id, next_key)
+    number = db.or_404(
+        application_queries.find_open_completion_request(session, application.id)
+    ).number
+    return application_routes.redirect_to_page(
+        "applications.completion", application.id, number=number
+    )
 
 
-def _shown(page: Section, parts: Parts, form: SectionForm) -> ViewResponse:
+def _render_section_page(
+    page: Section, navigation: FormNavigation, form: SectionForm
+) -> ViewResponse:
     if not form.summary_errors:
-        form.point_out(parts.of(page.key))
-    around = parts.around(page.key)
-    if page.key == AMOUNTS and (change := parts.application.form.change):
-        now = in_force.in_force(db.session(), parts.application)
-        around |= {
+        form.show_kind_problems(navigation.list_problems(page.key))
+    context = navigation.build_page_context(page.key)
+    if page.key == AMOUNTS and (change := navigation.application.form.change):
+        current = in_force.find_in_force_in_chain(db.session(), navigation.application)
+        context |= {
             "change": change,
-            "now": now,
-            "paid": {**now.released, **now.paid} if now else {},
-            "years": _years(change, parts.application, form),
+            "now": current,
+            "paid": {**current.released, **current.paid} if current else {},
+            "years": _sum_visible_years(change, navigation.application, form),
         }
     if not isinstance(form, BudgetForm):
-        return form.render("funding/applying/section.html", page=page, **around)
+        return form.render("funding/applying/section.html", page=page, **context)
     budget = form.counted()
     return form.render(
         "funding/applying/budget.html",
         page=page,
         budget=budget,
         columns=form.column_sums(),
-        disagreement=disagreement(budget),
-        **around,
+        disagreement=describe_imbalance(budget),
+        **context,
     )
 
 
-def _years(change: Change, application: Application, form: SectionForm) -> dict[int, int]:
+def _sum_visible_years(
+    change: Change, application: Application, form: SectionForm
+) -> dict[int, int]:
     """Sum the entered amounts per visible year: the requested period, and any in use."""
-    last = max(
-        (application.ends_on or change.before.ends_on).year, *by_year(change.before.amounts), 0
+    last_year = max(
+        (application.ends_on or change.before.ends_on).year, *sum_by_year(change.before.amounts), 0
     )
     columns = {
-        year: [form[amount_name(year, row)] for row, _ in change.rows] for year in change.years
+        year: [form[get_amount_field_name(year, row)] for row, _ in change.rows]
+        for year in change.years
     }
     return {
-        year: sum(one.data or 0 for one in column)
+        year: sum(field.data or 0 for field in column)
         for year, column in columns.items()
-        if year <= last or any(one.data or one.errors for one in column)
+        if year <= last_year or any(field.data or field.errors for field in column)
     }
 
 
@@ -282,89 +317,107 @@ _FILES = f"{application_routes.ONE}/bilagor"
 _FILE = f"{_FILES}/<int:file_id>"
 
 
-@application_routes.view(_FILES, COMMENT_APPLICATION)
-def files(found: Application, access: Access) -> ViewResponse:
+@application_routes.application_view(_FILES, COMMENT_APPLICATION)
+def files(application: Application, access: Access) -> ViewResponse:
     """Show the attachments and the upload form."""
-    return _files_page(found, access, AttachmentForm.wanting(attachments(found.form)))
+    return _render_files_page(
+        application,
+        access,
+        AttachmentForm.for_requested(list_requested_attachments(application.form)),
+    )
 
 
 @application_routes.pages.post(_FILES)
 @requires(WRITE_APPLICATION)
 def add_files(application_id: int) -> ViewResponse:
     """Attach several uploaded files, either all of them or none."""
-    found, access = application_routes.opened(application_id, COMMENT_APPLICATION)
+    application, access = application_routes.get_application_or_404(
+        application_id, COMMENT_APPLICATION
+    )
     authorize(WRITE_APPLICATION, access)
-    form = AttachmentForm.wanting(attachments(found.form))
+    form = AttachmentForm.for_requested(list_requested_attachments(application.form))
     if (
         form.validate_on_submit()
-        and _can_be_kept(form)
+        and _validate_uploads(form)
         and form.run_service(
-            form.explaining(drafts.names_place(found.id), _add_files), form, found.id
+            form.with_number_explanation(
+                drafts.get_attachment_names_place(application.id), _add_files
+            ),
+            form,
+            application.id,
         )
     ):
-        told = "Bilagan är tillagd." if len(form.file.data) == 1 else "Bilagorna är tillagda."
-        return application_routes.see_page("applications.files", found.id, told)
-    return _files_page(found, access, form)
+        message = "Bilagan är tillagd." if len(form.file.data) == 1 else "Bilagorna är tillagda."
+        return application_routes.redirect_to_page("applications.files", application.id, message)
+    return _render_files_page(application, access, form)
 
 
 def _add_files(session: Session, form: AttachmentForm, application_id: int) -> None:
-    for one in form.file.data:
+    for upload in form.file.data:
         drafts.add_file(
             session,
             actor=require_actor(),
             application_id=application_id,
-            filename=one.filename or "",
-            content=one.read(),
-            title=form.titled(one.filename or ""),
+            filename=upload.filename or "",
+            content=upload.read(),
+            title=form.build_title(upload.filename or ""),
         )
 
 
-def _can_be_kept(form: AttachmentForm) -> bool:
+def _validate_uploads(form: AttachmentForm) -> bool:
     """Validate every upload before any is stored, so that all errors are shown at once."""
-    for one in form.file.data:
+    for upload in form.file.data:
         with form.catch_domain_errors():
-            file_services.validate_upload(one.filename or "", one.read())
-        one.seek(0)
+            file_services.validate_upload(upload.filename or "", upload.read())
+        upload.seek(0)
     return not form.summary_errors
 
 
-@application_routes.view(_FILE, READ_APPLICATION)
-def file(found: Application, access: Access, file_id: int) -> ViewResponse:
+@application_routes.application_view(_FILE, READ_APPLICATION)
+def file(application: Application, access: Access, file_id: int) -> ViewResponse:
     """Download an attachment; an unsubmitted one is private to the writers."""
-    shown = application_queries.counting_files(db.session(), access)
+    visible_files = application_queries.list_effective_attachments(db.session(), access)
     if require_actor().may(COMMENT_APPLICATION, access):
-        shown += application_queries.attached_files(db.session(), found.id)
-    return application_routes.stored({one.id: one.file_version for one in shown}.get(file_id))
+        visible_files += application_queries.list_attachments(db.session(), application.id)
+    return application_routes.download_file_or_404(
+        {attachment.id: attachment.file_version for attachment in visible_files}.get(file_id)
+    )
 
 
 @application_routes.pages.route(f"{_FILE}/ta-bort", methods=GET_POST)
 @requires(WRITE_APPLICATION)
 def remove_file(application_id: int, file_id: int) -> ViewResponse:
     """Ask for confirmation, then remove an attachment."""
-    found, access = application_routes.opened(application_id, COMMENT_APPLICATION)
+    application, access = application_routes.get_application_or_404(
+        application_id, COMMENT_APPLICATION
+    )
     authorize(WRITE_APPLICATION, access)
-    if not access.opens(FILES):
+    if not access.can_edit_page(FILES):
         raise NotFound
-    attached = queries.attachment(db.session(), application_id, file_id)
+    attachment = queries.get_attachment(db.session(), application_id, file_id)
     if request.method == "POST":
-        message = f"Bilagan ”{attached.title}” är borttagen."
+        message = f"Bilagan ”{attachment.title}” är borttagen."
         with db.transaction() as session:
             drafts.remove_file(
                 session, actor=require_actor(), application_id=application_id, file_id=file_id
             )
-        return application_routes.see_page("applications.files", application_id, message)
+        return application_routes.redirect_to_page("applications.files", application_id, message)
     return render_template(
-        "funding/applying/remove_file.html", application=found, attached=attached
+        "funding/applying/remove_file.html", application=application, attached=attachment
     )
 
 
-def _files_page(application: Application, access: Access, form: AttachmentForm) -> ViewResponse:
+def _render_files_page(
+    application: Application, access: Access, form: AttachmentForm
+) -> ViewResponse:
     session = db.session()
-    parts = _parts(application, access, application_queries.section_rows(session, application.id))
+    navigation = _load_navigation(
+        application, access, application_queries.map_section_rows_by_key(session, application.id)
+    )
     return form.render(
         "funding/applying/files.html",
-        files=application_queries.attached_files(session, application.id),
-        wanted=attachments(application.form),
-        may_write=access.opens(FILES) and require_actor().may(WRITE_APPLICATION, access),
-        **parts.around(FILES),
+        files=application_queries.list_attachments(session, application.id),
+        wanted=list_requested_attachments(application.form),
+        may_write=access.can_edit_page(FILES) and require_actor().may(WRITE_APPLICATION, access),
+        **navigation.build_page_context(FILES),
     )

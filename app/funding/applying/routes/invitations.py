@@ -7,7 +7,7 @@ from flask import Blueprint, Response, redirect, render_template, request, url_f
 from app.association.accounts import queries as accounts
 from app.association.accounts.domain import hash_token
 from app.funding.applications.domain import PART_WORDS
-from app.funding.applications.routes import see_page
+from app.funding.applications.routes import redirect_to_page
 from app.funding.applying import queries
 from app.funding.applying.forms import OwnNameForm
 from app.funding.applying.services import invitations
@@ -21,7 +21,7 @@ pages = Blueprint("application_invitation", __name__, url_prefix=invitations.PAT
 
 
 @pages.after_request
-def _keep_address_private(response: Response) -> Response:
+def _keep_url_private(response: Response) -> Response:
     # Not "no-referrer": the CSRF check needs the origin.
     response.headers["Referrer-Policy"] = "strict-origin"
     response.headers["X-Robots-Tag"] = "noindex, nofollow"
@@ -53,7 +53,7 @@ def answer(token: str) -> ViewResponse:
     form = Form() if has_login or declines else OwnNameForm(**names)
     if form.validate_on_submit():
         if declines:
-            form.run_service(invitations.decline, token=token)
+            form.run_service(invitations.decline_invitation, token=token)
             return render_template("funding/applying/invitation_declined.html")
         if not has_login:
             accept = invitations.accept_with_new_login
@@ -63,7 +63,9 @@ def answer(token: str) -> ViewResponse:
         elif actor is None:
             form.add_domain_error(DomainError("invitation.other_login"))
         elif form.run_service(invitations.accept_signed_in, actor=actor, token=token):
-            return see_page("applications.workspace", application_id, "Du medverkar nu i ansökan.")
+            return redirect_to_page(
+                "applications.workspace", application_id, "Du medverkar nu i ansökan."
+            )
     return form.render(
         "funding/applying/invitation.html",
         invitation=invitation,

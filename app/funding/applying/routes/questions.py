@@ -3,7 +3,12 @@
 from flask import flash
 
 from app.funding.applications import domain, models, policies
-from app.funding.applications.routes import ONE, opened, see_page, view
+from app.funding.applications.routes import (
+    ONE,
+    application_view,
+    get_application_or_404,
+    redirect_to_page,
+)
 from app.funding.applying import queries
 from app.funding.applying.forms.completions import AnswerForm, QuestionForm
 from app.funding.applying.services import questions as services
@@ -15,28 +20,32 @@ from app.kernel.text.swedish import format_day
 _ALL = f"{ONE}/fragor"
 
 
-@view(_ALL, policies.READ_QUESTIONS, GET_POST)
-def questions(found: models.Application, access: domain.Access) -> ViewResponse:
+@application_view(_ALL, policies.READ_QUESTIONS, GET_POST)
+def questions(application: models.Application, access: domain.Access) -> ViewResponse:
     """List the questions to the office; on POST, the applicant asks a new one."""
     form = QuestionForm()
     if form.is_submitted():
-        opened(found.id, policies.ASK_OFFICE)
-    day = services.last_day(db.session(), found)
-    if day is None:
+        get_application_or_404(application.id, policies.ASK_OFFICE)
+    deadline = services.find_current_deadline(db.session(), application)
+    if deadline is None:
         del form.wanted_until
     else:
-        form.wanted_until.description = f"Fyll bara i om ni inte hinner till den {format_day(day)}."
-    if form.saves(services.ask, found):
-        told = "Frågan är skickad. Ni får svaret med e-post, och det står här."
-        return see_page("applications.questions", found.id, told)
+        form.wanted_until.description = (
+            f"Fyll bara i om ni inte hinner till den {format_day(deadline)}."
+        )
+    if form.save_on_submit(services.ask_question, application):
+        message = "Frågan är skickad. Ni får svaret med e-post, och det står här."
+        return redirect_to_page("applications.questions", application.id, message)
     return form.render(
         "funding/applying/questions.html",
-        found=queries.questions(db.session(), found.id),
-        **_around(found, access),
+        found=queries.list_questions(db.session(), application.id),
+        **_build_page_context(application, access),
     )
 
 
-def _around(application: models.Application, access: domain.Access) -> dict[str, object]:
+def _build_page_context(
+    application: models.Application, access: domain.Access
+) -> dict[str, object]:
     """Build the context that both pages share; of a draft the office sees only the name."""
     actor = require_actor()
     return {
@@ -47,19 +56,24 @@ def _around(application: models.Application, access: domain.Access) -> dict[str,
     }
 
 
-@view(f"{_ALL}/<int:question_id>", policies.ANSWER_QUESTION, GET_POST)
-def question(found: models.Application, access: domain.Access, question_id: int) -> ViewResponse:
+@application_view(f"{_ALL}/<int:question_id>", policies.ANSWER_QUESTION, GET_POST)
+def question(
+    application: models.Application, access: domain.Access, question_id: int
+) -> ViewResponse:
     """Let the office answer a question, optionally extending the deadline."""
-    asked = queries.question(db.session(), found.id, question_id)
-    if asked.answered_at is not None:
+    open_question = queries.get_question(db.session(), application.id, question_id)
+    if open_question.answered_at is not None:
         flash("Frågan är besvarad.", "info")
-        return see_page("applications.questions", found.id)
-    day = services.last_day(db.session(), found)
-    form = AnswerForm(given_until=asked.wanted_until)
-    if day is None:
+        return redirect_to_page("applications.questions", application.id)
+    deadline = services.find_current_deadline(db.session(), application)
+    form = AnswerForm(given_until=open_question.wanted_until)
+    if deadline is None:
         del form.given_until
-    if form.saves(services.answer, found, question_id=question_id):
-        return see_page("applications.questions", found.id, "Svaret är skickat.")
+    if form.save_on_submit(services.answer_question, application, question_id=question_id):
+        return redirect_to_page("applications.questions", application.id, "Svaret är skickat.")
     return form.render(
-        "funding/applying/question.html", asked=asked, last_day=day, **_around(found, access)
+        "funding/applying/question.html",
+        asked=open_question,
+        last_day=deadline,
+        **_build_page_context(application, access),
     )

@@ -9,7 +9,7 @@ from app.funding.applications.models import Application
 from app.funding.applications.queries import calls as call_queries
 from app.funding.applying import queries
 from app.funding.applying.forms import StartForm
-from app.funding.applying.routes.changes import to_change
+from app.funding.applying.routes.changes import get_changeable_or_404
 from app.funding.applying.services import drafts
 from app.kernel.core import clock
 from app.kernel.core.actor import is_office
@@ -26,24 +26,26 @@ _LARGEST_ID = 2_147_483_647  # no row has a larger one
 def start() -> ViewResponse:
     """Begin an application; the office writes for one that came on paper or by e-mail."""
     session, on_paper = db.session(), is_office(require_actor(), None)
-    earlier = _earlier()
-    if earlier and in_force.obstacle(session, earlier, in_force.in_force(session, earlier)):
-        return routes.see_page("applications.change", earlier.id)  # which says why not
+    earlier = _find_earlier_application()
+    if earlier and in_force.check_change_allowed(
+        session, earlier, in_force.find_in_force_in_chain(session, earlier)
+    ):
+        return routes.redirect_to_page("applications.change", earlier.id)  # which says why not
     calls = [
-        one
-        for one in call_queries.open_calls(session, clock.today())
-        if on_paper or one.open_to_all
+        call
+        for call in call_queries.list_open_calls(session, clock.today())
+        if on_paper or call.open_to_all
     ]
     if on_paper:  # what came in time may be entered after the last day
-        calls += call_queries.lately_closed_calls(session, clock.today())
-    form = StartForm.offering(
+        calls += call_queries.list_recently_closed_calls(session, clock.today())
+    form = StartForm.with_choices(
         calls,
         inherits=earlier is not None,
         without_call=on_paper or earlier is not None,
-        chosen=request.args.get("utlysning", 0, type=int),
+        chosen_call_id=request.args.get("utlysning", 0, type=int),
     )
     if form.validate_on_submit() and (
-        made := form.run_for_result(
+        draft := form.run_for_result(
             drafts.create_draft,
             actor=require_actor(),
             call_id=form.call_id.data or None,
@@ -54,29 +56,31 @@ def start() -> ViewResponse:
             as_last_time=not on_paper,
         )
     ):
-        told = "Ansökan är påbörjad. Allt sparas medan du skriver."
-        if made.organisation and earlier is None:
-            told += (
+        message = "Ansökan är påbörjad. Allt sparas medan du skriver."
+        if draft.organisation and earlier is None:
+            message += (
                 " Organisation och kontakter kommer från er förra ansökan. Kontrollera att de "
                 "stämmer."
             )
-        return routes.see_page("applications.workspace", made.id, told)
+        return routes.redirect_to_page("applications.workspace", draft.id, message)
     return form.render(
         "funding/applying/start.html",
         calls=calls,
         earlier=earlier,
         on_paper=on_paper,
         may_begin=calls or on_paper or earlier,
-        extendable=() if earlier or on_paper else queries.changeable(session, require_actor()),
+        extendable=()
+        if earlier or on_paper
+        else queries.list_changeable_applications(session, require_actor()),
     )
 
 
-def _earlier() -> Application | None:
+def _find_earlier_application() -> Application | None:
     """Return the granted application named by ``utgar_fran``, if any; 404 for another's."""
     earlier_id = request.args.get("utgar_fran", 0, type=int)
     if not earlier_id:
         return None
     if not 0 < earlier_id <= _LARGEST_ID:
         raise NotFound
-    found, _ = to_change(earlier_id)
-    return found if found.outcome in domain.GRANTED else None
+    application, _ = get_changeable_or_404(earlier_id)
+    return application if application.outcome in domain.GRANTED else None

@@ -16,7 +16,7 @@ from app.funding.applications.policies import (
     WRITE_APPLICATION,
 )
 from app.funding.applying import domain, queries
-from app.funding.applying.documents import rebuilt_context
+from app.funding.applying.documents import rebuild_submission_context
 from app.funding.applying.domain import checks, completions
 from app.funding.applying.forms import PaperForm, SubmitForm, WithdrawForm
 from app.funding.applying.services import submissions as services
@@ -28,9 +28,9 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse
 
 
-def _writable(application_id: int) -> tuple[Application, Access]:
+def _get_editable_or_404(application_id: int) -> tuple[Application, Access]:
     """Return an application and its access facts; 404 unless its answers are editable."""
-    application, access = routes.opened(application_id, READ_APPLICATION)
+    application, access = routes.get_application_or_404(application_id, READ_APPLICATION)
     if not access.can_be_written:
         raise NotFound
     return application, access
@@ -41,41 +41,53 @@ def _writable(application_id: int) -> tuple[Application, Access]:
 def check(application_id: int) -> ViewResponse:
     """List an application's errors and warnings, page by page."""
     session = db.session()
-    application, access = _writable(application_id)
-    found = services.check(session, application)
+    application, access = _get_editable_or_404(application_id)
+    outcome = services.check_answers(session, application)
     may_write = require_actor().may(WRITE_APPLICATION, access)
-    known = completions.titles(application.form)
+    title_by_key = completions.map_section_titles(application.form)
     return render_template(
         "funding/applying/check.html",
         application=application,
         groups=[
-            (known[key], [_lack(application_id, one, linked=may_write) for one in lacks])
-            for key, lacks in groupby(found.lacks, key=lambda one: one.section)
+            (
+                title_by_key[key],
+                [
+                    _format_problem(application_id, problem, linked=may_write)
+                    for problem in problems
+                ],
+            )
+            for key, problems in groupby(outcome.lacks, key=lambda problem: problem.section)
         ],
-        hinders=len(found.hinders),
-        warnings=any(one.level == "warning" for one in found.lacks),
+        hinders=len(outcome.hinders),
+        warnings=any(problem.level == "warning" for problem in outcome.lacks),
         may_submit=require_actor().may(SUBMIT_APPLICATION, access),
-        comparison=ruling_queries.comparison(
-            session, application, content=application_queries.answers(session, application.id)
+        comparison=ruling_queries.build_comparison(
+            session, application, content=application_queries.get_answers(session, application.id)
         ),
-        otherwise=application_queries.asked_changes(session, application),
-        override_address=_override_address(application_id, found.hinders),
+        otherwise=application_queries.list_requested_changes(session, application),
+        override_address=_build_override_url(application_id, outcome.hinders),
     )
 
 
-def _override_address(application_id: int, hinders: Sequence[refusals.Lack]) -> str:
+def _build_override_url(
+    application_id: int, blocking_problems: Sequence[refusals.FormProblem]
+) -> str:
     """Return the URL where the office overrides the two-party rule, if it blocks (F5)."""
-    if not any(one.code == checks.PARTIES_CODE for one in hinders):
+    if not any(problem.code == checks.PARTIES_CODE for problem in blocking_problems):
         return ""
-    return routes.page_address("applications.override_parties", application_id=application_id)
+    return routes.build_absolute_url("applications.override_parties", application_id=application_id)
 
 
-def _lack(application_id: int, one: refusals.Lack, *, linked: bool = True) -> dict[str, str]:
-    error = one.level == "error"
+def _format_problem(
+    application_id: int, problem: refusals.FormProblem, *, linked: bool = True
+) -> dict[str, str]:
+    is_error = problem.level == "error"
     return {
-        "text": one.text if error else f"Anmärkning: {one.text}",
-        "href": routes.part_address(application_id, one.section, one.field) if linked else "",
-        "kind": "missing" if error else "warning",
+        "text": problem.text if is_error else f"Anmärkning: {problem.text}",
+        "href": routes.build_section_url(application_id, problem.section, problem.field)
+        if linked
+        else "",
+        "kind": "missing" if is_error else "warning",
     }
 
 
@@ -83,11 +95,11 @@ def _lack(application_id: int, one: refusals.Lack, *, linked: bool = True) -> di
 @requires(READ_APPLICATION)
 def preview(application_id: int) -> ViewResponse:
     """Show the application as it would be sent."""
-    application, access = _writable(application_id)
+    application, access = _get_editable_or_404(application_id)
     return render_template(
         "funding/applying/preview.html",
         application=application,
-        d=services.draft_context(db.session(), application),
+        d=services.build_draft_context(db.session(), application),
         may_submit=require_actor().may(SUBMIT_APPLICATION, access),
     )
 
@@ -96,42 +108,50 @@ def preview(application_id: int) -> ViewResponse:
 @requires(READ_APPLICATION)
 def preview_document(application_id: int) -> ViewResponse:
     """Download the application in Word as it would be submitted; nothing is stored."""
-    application, _ = _writable(application_id)
-    return routes.word(services.draft(db.session(), application))
+    application, _ = _get_editable_or_404(application_id)
+    return routes.download_word_file(services.render_draft_document(db.session(), application))
 
 
-@routes.view(f"{routes.ONE}/skicka-in", SUBMIT_APPLICATION, GET_POST)
+@routes.application_view(f"{routes.ONE}/skicka-in", SUBMIT_APPLICATION, GET_POST)
 def submit(application: Application, _: Access) -> ViewResponse:
     """Show the final confirmation; on POST, submit the application."""
     session = db.session()
     if application.state is not ApplicationState.DRAFT:
-        return routes.see_page("applications.receipt", application.id)
-    kind = PaperForm if application.on_paper else SubmitForm
-    version = queries.draft_version(session, application.id)
-    form = kind.asking(version, about_nothing=queries.changes_nothing(session, application))
+        return routes.redirect_to_page("applications.receipt", application.id)
+    form_class = PaperForm if application.on_paper else SubmitForm
+    version = queries.compute_draft_version(session, application.id)
+    form = form_class.for_version(
+        version, changes_nothing=queries.is_empty_change(session, application)
+    )
     if form.is_stale():
-        return routes.see_page("applications.submit", application.id)
+        return routes.redirect_to_page("applications.submit", application.id)
     if form.validate_on_submit() and form.run_service(
-        services.submit,
+        services.submit_application,
         actor=require_actor(),
         application_id=application.id,
-        link=routes.application_page(application.id),
-        **_on_paper(form),
+        link=routes.build_application_url(application.id),
+        **_get_paper_kwargs(form),
     ):
-        return routes.see_page("applications.receipt", application.id)
-    found = services.check(session, application)
+        return routes.redirect_to_page("applications.receipt", application.id)
+    outcome = services.check_answers(session, application)
     return form.render(
         "funding/applying/submit.html",
         application=application,
-        hinders=[_lack(application.id, one) for one in found.hinders],
-        warnings=[_lack(application.id, one) for one in found.lacks if one.level == "warning"],
-        comparison=ruling_queries.comparison(session, application),
+        hinders=[_format_problem(application.id, problem) for problem in outcome.hinders],
+        warnings=[
+            _format_problem(application.id, problem)
+            for problem in outcome.lacks
+            if problem.level == "warning"
+        ],
+        comparison=ruling_queries.build_comparison(session, application),
         late=not application.on_paper and services.is_late(application, clock.today()),
-        way=domain.way_ahead(services.promised(session, application, if_sent_now=True)),
+        way=domain.describe_next_steps(
+            services.get_expected_schedule(session, application, if_sent_now=True)
+        ),
     )
 
 
-def _on_paper(form: SubmitForm) -> dict[str, Any]:
+def _get_paper_kwargs(form: SubmitForm) -> dict[str, Any]:
     if not isinstance(form, PaperForm):
         return {}
     file = form.scan.data
@@ -142,51 +162,58 @@ def _on_paper(form: SubmitForm) -> dict[str, Any]:
     }
 
 
-@routes.view(f"{routes.ONE}/kvitto", READ_APPLICATION)
+@routes.application_view(f"{routes.ONE}/kvitto", READ_APPLICATION)
 def receipt(application: Application, access: Access) -> ViewResponse:
     """Show the receipt: case number, checksum and any known dates."""
     session = db.session()
-    sent = application_queries.submissions(session, application.id)
-    if not sent or application.case is None:
+    past_submissions = application_queries.list_submissions(session, application.id)
+    if not past_submissions or application.case is None:
         raise NotFound
-    said = domain.receipt_sentences(
-        application.case.number, services.promised(session, application)
+    sentences = domain.build_receipt_sentences(
+        application.case.number, services.get_expected_schedule(session, application)
     )
     return render_template(
         "funding/applying/receipt.html",
         application=application,
-        submission=sent[0],
-        text=" ".join(said),
+        submission=past_submissions[0],
+        text=" ".join(sentences),
         mine=require_actor().person_id in {*access.parts, *access.former},
     )
 
 
-@routes.view(f"{routes.ONE}/inskickad/<int:number>", READ_APPLICATION)
+@routes.application_view(f"{routes.ONE}/inskickad/<int:number>", READ_APPLICATION)
 def submission(application: Application, _: Access, number: int) -> ViewResponse:
     """Show one submission as it was frozen."""
     session = db.session()
-    found = queries.submission(session, application.id, number)
+    frozen_submission = queries.get_submission(session, application.id, number)
     return render_template(
         "funding/applying/submission.html",
         application=application,
-        submission=found,
-        d=found.file_version.data or rebuilt_context(session, application, found),
-        newest=application_queries.submissions(session, application.id)[0].number,
+        submission=frozen_submission,
+        d=frozen_submission.file_version.data
+        or rebuild_submission_context(session, application, frozen_submission),
+        newest=application_queries.list_submissions(session, application.id)[0].number,
     )
 
 
-@routes.view(f"{routes.ONE}/inskickad/<int:number>.docx", READ_APPLICATION)
-def submission_document(found: Application, _: Access, number: int) -> ViewResponse:
+@routes.application_view(f"{routes.ONE}/inskickad/<int:number>.docx", READ_APPLICATION)
+def submission_document(application: Application, _: Access, number: int) -> ViewResponse:
     """Download the stored Word document of one submission."""
-    return routes.stored(queries.submission(db.session(), found.id, number).file_version)
+    return routes.download_file_or_404(
+        queries.get_submission(db.session(), application.id, number).file_version
+    )
 
 
-@routes.view(f"{routes.ONE}/aterta", SUBMIT_APPLICATION, GET_POST)
+@routes.application_view(f"{routes.ONE}/aterta", SUBMIT_APPLICATION, GET_POST)
 def withdraw(application: Application, _: Access) -> ViewResponse:
     """Ask for confirmation, then withdraw the application."""
     form = WithdrawForm()
-    if form.run_on_submit(services.withdraw, application_id=application.id):
-        return routes.see_page("applications.workspace", application.id, "Ansökan är återtagen.")
-    late = services.too_late_to_withdraw(db.session(), application)
-    page = "funding/applying/withdraw.html"
-    return form.render(page, application=application, too_late=late and format_error(late))
+    if form.run_on_submit(services.withdraw_application, application_id=application.id):
+        return routes.redirect_to_page(
+            "applications.workspace", application.id, "Ansökan är återtagen."
+        )
+    too_late_error = services.check_withdrawal_allowed(db.session(), application)
+    template = "funding/applying/withdraw.html"
+    return form.render(
+        template, application=application, too_late=too_late_error and format_error(too_late_error)
+    )

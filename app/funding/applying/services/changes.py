@@ -19,15 +19,18 @@ def begin_change(
     Everybody on the owner's side becomes a collaborator.
 
     Raises:
-        DomainError: ``agreement.no_initiative``, ``change.begun``; see ``in_force.obstacle``.
+        DomainError: ``agreement.no_initiative``, ``change.begun``; see
+            ``in_force.check_change_allowed``.
     """
-    now = in_force.in_force(session, queries.application(session, application_id))
-    if now is None:
+    current = in_force.find_in_force_in_chain(
+        session, queries.get_application(session, application_id)
+    )
+    if current is None:
         raise DomainError("agreement.no_initiative")
-    if topic is Topic.CANCEL and now.begun:
+    if topic is Topic.CANCEL and current.begun:
         raise DomainError("change.begun")
-    change = Change(topic, now.grant, now.begun, tuple(now.moved.items()))
-    made = drafts.create_draft(
+    change = Change(topic, current.grant, current.begun, tuple(current.moved.items()))
+    draft = drafts.create_draft(
         session,
         actor=actor,
         kind=change.kind,
@@ -35,10 +38,15 @@ def begin_change(
         on_paper=on_paper,
         change=change,
     )
-    there = {one.person_id: one for one in queries.collaborators(session, made.id)}
-    for one in now.people:
-        if one.person_id in there:  # beginning a change gives nobody the right to send it
-            there[one.person_id].part = one.part
+    collaborator_by_person = {
+        collaborator.person_id: collaborator
+        for collaborator in queries.list_collaborators(session, draft.id)
+    }
+    for collaborator in current.people:
+        if (
+            collaborator.person_id in collaborator_by_person
+        ):  # beginning a change gives nobody the right to send it
+            collaborator_by_person[collaborator.person_id].part = collaborator.part
         else:
-            services.add(session, actor, made, one.person, one.part)
-    return made
+            services.add_collaborator(session, actor, draft, collaborator.person, collaborator.part)
+    return draft

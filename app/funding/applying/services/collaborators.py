@@ -15,10 +15,10 @@ from app.funding.applications.models import Application, Collaborator
 from app.funding.applications.services import (
     IN_ANSWERS,
     Colleague,
-    add,
-    let_in,
-    note,
-    refuse_personal_numbers,
+    add_collaborator,
+    ensure_applicant_login,
+    record_audit,
+    require_no_personal_numbers,
 )
 from app.funding.applying import queries
 from app.funding.applying.domain import completions, limits
@@ -33,12 +33,12 @@ if TYPE_CHECKING:
     from app.association.accounts.models import Person
 
 
-def mail_invited(
+def notify_added_collaborator(
     session: Session,
     application: Application,
     person: Person,
     colleague: Colleague,
-    page: str,
+    url: str,
     *,
     actor: Actor | None,
 ) -> None:
@@ -46,19 +46,24 @@ def mail_invited(
     email = render_email(
         "funding/applying/email/collaborator_added.txt",
         application=application,
-        invited_subject=queries.INVITED,
+        invited_subject=queries.INVITATION_SUBJECT,
         inviter=actor.name if actor else "",
         part=PART_WORDS[colleague.part],
-        link=page,
+        link=url,
     )
-    to = [notifications.Recipient(person.name, person.email or colleague.email)]
-    notifications.queue_emails(session, application, email, to=to)
+    recipients = [notifications.Recipient(person.name, person.email or colleague.email)]
+    notifications.queue_emails(session, application, email, to=recipients)
 
 
-def colleague(session: Session, application_id: int, person_id: int) -> Collaborator:
+def get_collaborator(session: Session, application_id: int, person_id: int) -> Collaborator:
     """Return an application's collaborator by person id; raises NotFound."""
-    everybody = application_queries.collaborators(session, application_id)
-    return db.or_404(next((one for one in everybody if one.person_id == person_id), None))
+    collaborators = application_queries.list_collaborators(session, application_id)
+    return db.or_404(
+        next(
+            (collaborator for collaborator in collaborators if collaborator.person_id == person_id),
+            None,
+        )
+    )
 
 
 def change_part(
@@ -70,14 +75,16 @@ def change_part(
         DomainError: ``application.last_to_submit``.
         NotFound: the person does not work with the application.
     """
-    application = application_queries.application_for_update(session, application_id)
-    found = _found(session, application_id, person_id, leaves=part is not WriterPart.SUBMIT)
-    if found.part is part:
+    application = application_queries.get_application_for_update(session, application_id)
+    collaborator = _get_collaborator_to_change(
+        session, application_id, person_id, loses_submit=part is not WriterPart.SUBMIT
+    )
+    if collaborator.part is part:
         return
-    found.part = part
-    sentence = f"ändrade uppgiften för {found.person.name}: {PART_WORDS[part].lower()}"
+    collaborator.part = part
+    log_text = f"ändrade uppgiften för {collaborator.person.name}: {PART_WORDS[part].lower()}"
     details = {"person_id": person_id, "part": part}
-    note(session, actor, application, "change_part", sentence, **details)
+    record_audit(session, actor, application, "change_part", log_text, **details)
 
 
 def remove_collaborator(
@@ -89,26 +96,30 @@ def remove_collaborator(
         DomainError: ``application.last_to_submit``.
         NotFound: the person does not work with the application.
     """
-    application = application_queries.application_for_update(session, application_id)
-    found = _found(session, application_id, person_id, leaves=True)
-    leaves = person_id == actor.person_id
-    sentence = "lämnade ansökan" if leaves else f"tog bort {found.person.name} från ansökan"
-    session.delete(found)
-    note(session, actor, application, "remove_collaborator", sentence, person_id=person_id)
+    application = application_queries.get_application_for_update(session, application_id)
+    collaborator = _get_collaborator_to_change(
+        session, application_id, person_id, loses_submit=True
+    )
+    is_self = person_id == actor.person_id
+    log_text = "lämnade ansökan" if is_self else f"tog bort {collaborator.person.name} från ansökan"
+    session.delete(collaborator)
+    record_audit(session, actor, application, "remove_collaborator", log_text, person_id=person_id)
 
 
-def _found(session: Session, application_id: int, person_id: int, *, leaves: bool) -> Collaborator:
+def _get_collaborator_to_change(
+    session: Session, application_id: int, person_id: int, *, loses_submit: bool
+) -> Collaborator:
     """Return a collaborator; refuse if the change would leave nobody who can submit."""
-    found = colleague(session, application_id, person_id)
-    people = application_queries.collaborators(session, application_id)
-    if leaves and find_only_submitter(people) is found:
+    collaborator = get_collaborator(session, application_id, person_id)
+    collaborators = application_queries.list_collaborators(session, application_id)
+    if loses_submit and find_only_submitter(collaborators) is collaborator:
         raise DomainError("application.last_to_submit")
-    return found
+    return collaborator
 
 
-def find_only_submitter(people: Iterable[Collaborator]) -> Collaborator | None:
+def find_only_submitter(collaborators: Iterable[Collaborator]) -> Collaborator | None:
     """Return the only collaborator who can submit, or None if there is not exactly one."""
-    submitters = [row for row in people if row.part is WriterPart.SUBMIT]
+    submitters = [row for row in collaborators if row.part is WriterPart.SUBMIT]
     return submitters[0] if len(submitters) == 1 else None
 
 
@@ -129,38 +140,43 @@ def replace_contact(
     Raises:
         DomainError: on ``email`` or ``family_name``; ``application.replaced_by_same``.
     """
-    application = application_queries.application_for_update(session, application_id)
-    told = notifications.list_recipients(session, application)
-    person = let_in(session, actor=actor, colleague=colleague, link_of=link_of)
+    application = application_queries.get_application_for_update(session, application_id)
+    earlier_recipients = notifications.list_recipients(session, application)
+    person = ensure_applicant_login(session, actor=actor, colleague=colleague, link_of=link_of)
     if person.id == leaving_id:
         raise DomainError("application.replaced_by_same", field="email", name=person.name)
-    there = {
-        one.person_id: one for one in application_queries.collaborators(session, application_id)
+    collaborator_by_person = {
+        one.person_id: one
+        for one in application_queries.list_collaborators(session, application_id)
     }
-    found = there.get(person.id) or add(session, actor, application, person, WriterPart.SUBMIT)
-    found.part = WriterPart.SUBMIT
-    leaving = there.get(leaving_id or 0)
-    instead = ""
+    new_contact = collaborator_by_person.get(person.id) or add_collaborator(
+        session, actor, application, person, WriterPart.SUBMIT
+    )
+    new_contact.part = WriterPart.SUBMIT
+    leaving = collaborator_by_person.get(leaving_id or 0)
+    replacement_text = ""
     if leaving is not None:
         session.delete(leaving)
-        instead = f" i stället för {leaving.person.name}"
-    what = "insatsen" if application.moved_in else "ansökan"
-    sentence = f"gjorde {person.name} till kontakt för {what}{instead}"
+        replacement_text = f" i stället för {leaving.person.name}"
+    subject_word = "insatsen" if application.moved_in else "ansökan"
+    log_text = f"gjorde {person.name} till kontakt för {subject_word}{replacement_text}"
     details = {"person_id": person.id, "left": leaving_id if leaving is not None else None}
-    note(session, actor, application, "replace_contact", sentence, **details)
-    mail_invited(session, application, person, colleague, page, actor=actor)
+    record_audit(session, actor, application, "replace_contact", log_text, **details)
+    notify_added_collaborator(session, application, person, colleague, page, actor=actor)
     email = render_email(
         "funding/applying/email/contact_replaced.txt",
         application=application,
         editor=actor.name,
-        change=sentence,
+        change=log_text,
     )
-    others = [row for row in told if row.email.lower() != (person.email or "").lower()]
+    others = [
+        row for row in earlier_recipients if row.email.lower() != (person.email or "").lower()
+    ]
     notifications.queue_emails(session, application, email, to=others)
-    return found
+    return new_contact
 
 
-def remarks_place(application_id: int) -> str:
+def get_comments_place(application_id: int) -> str:
     """Return the screening key for comments; an approval there does not cover letters."""
     return f"{SectionComment.__tablename__}:{application_id}"
 
@@ -174,13 +190,13 @@ def add_comment(
         DomainError: on ``text`` when it is empty or holds a personnummer (rule F4).
         NotFound: when the application has no such part.
     """
-    application = application_queries.application(session, application_id)
-    title = db.or_404(completions.titles(application.form).get(key))
+    application = application_queries.get_application(session, application_id)
+    title = db.or_404(completions.map_section_titles(application.form).get(key))
     if not text.strip():
         raise DomainError("application.comment_missing", field="text")
-    refuse_personal_numbers(session, remarks_place(application.id), IN_ANSWERS, text=text)
+    require_no_personal_numbers(session, get_comments_place(application.id), IN_ANSWERS, text=text)
     quotas.spend_unless_office(session, limits.COMMENTS, actor)
-    made = SectionComment(
+    comment = SectionComment(
         application_id=application_id,
         key=key,
         text=text.strip(),
@@ -188,19 +204,19 @@ def add_comment(
         written_by=actor.name,
         written_at=clock.now(),
     )
-    session.add(made)
-    note(session, actor, application, "commented", f"kommenterade delen {title}")
-    return made
+    session.add(comment)
+    record_audit(session, actor, application, "commented", f"kommenterade delen {title}")
+    return comment
 
 
 def settle_comment(
     session: Session, *, actor: Actor, application_id: int, comment_id: int
 ) -> SectionComment:
     """Mark a comment as settled, idempotently; raises NotFound."""
-    found = queries.comment(session, application_id, comment_id)
-    if found.settled_at is None:
-        found.settled_at = clock.now()
-        application = application_queries.application(session, application_id)
-        sentence = f"markerade en kommentar från {found.written_by} som klar"
-        note(session, actor, application, "comment_settled", sentence)
-    return found
+    comment = queries.get_comment(session, application_id, comment_id)
+    if comment.settled_at is None:
+        comment.settled_at = clock.now()
+        application = application_queries.get_application(session, application_id)
+        log_text = f"markerade en kommentar från {comment.written_by} som klar"
+        record_audit(session, actor, application, "comment_settled", log_text)
+    return comment

@@ -12,21 +12,25 @@ from app.documents.kinds import KOMPLETTERING
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import CompletionEvent, CompletionState, tailoring
-from app.funding.applications.domain.differences import changed
-from app.funding.applications.domain.refusals import Lack
+from app.funding.applications.domain.differences import compare_answers
+from app.funding.applications.domain.refusals import FormProblem
 from app.funding.applications.models import Application, CompletionPoint, CompletionRequest
 from app.funding.applications.notifications import build_application_url, get_screening_place
 from app.funding.applications.services import (
     advance_request,
-    note,
-    put_in_case,
-    refuse_personal_numbers,
+    record_audit,
+    register_in_case,
+    require_no_personal_numbers,
 )
 from app.funding.applying import queries
-from app.funding.applying.documents import completion_context
+from app.funding.applying.documents import build_completion_context
 from app.funding.applying.domain import completions
-from app.funding.applying.services.drafts import write_head
-from app.funding.applying.services.submissions import check, freeze, register_sending
+from app.funding.applying.services.drafts import sync_summary_columns
+from app.funding.applying.services.submissions import (
+    check_answers,
+    create_submission,
+    register_submission,
+)
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -34,53 +38,65 @@ from app.kernel.database import audit_log
 from app.kernel.mail.templating import render_email
 from app.kernel.text.swedish import format_day, pluralize
 
-_note = audit_log.Recorder("completion")
+_record_audit = audit_log.Recorder("completion")
 
 
-def restore(session: Session, *, actor: Actor, found: CompletionRequest) -> None:
+def restore_last_submission(
+    session: Session, *, actor: Actor, completion: CompletionRequest
+) -> None:
     """Reset answers and attachments to the last submission, logging the discarded text.
 
     Without this, half-written answers would go on to the groups and the board unsent.
     """
-    application = found.application
-    submitted = queries.submission(session, application.id, found.before_number)
-    sent = submitted.content
-    now = application_queries.answers(session, application.id)
-    written = changed(application.form, sent["sections"], now)
+    application = completion.application
+    submitted = queries.get_submission(session, application.id, completion.before_number)
+    submitted_content = submitted.content
+    current_answers = application_queries.get_answers(session, application.id)
+    unsent_changes = compare_answers(
+        application.form, submitted_content["sections"], current_answers
+    )
     # An idea that was to become an application gets its original form back.
     application.form_version, application.own_form = submitted.form_version, submitted.own_form
-    texts = [[f"{page.title}, {one.label}", one.after] for page in written for one in page.fields]
-    for point in found.points:
-        row = application_queries.section_row(session, application.id, point.key)
+    replaced_texts = [
+        [f"{page.title}, {field_change.label}", field_change.after]
+        for page in unsent_changes
+        for field_change in page.fields
+    ]
+    for point in completion.points:
+        row = application_queries.find_section_row(session, application.id, point.key)
         if row is not None:
-            row.content = sent["sections"].get(point.key) or {}
-    files = _put_back_files(session, application, sent["files"])
-    if texts or files:
-        sentence = "lät ansökan vara som den var inskickad; det som inte skickats sparas här"
-        note(session, actor, application, "restored", sentence, replaced=texts)
+            row.content = submitted_content["sections"].get(point.key) or {}
+    files_changed = _restore_attachments(session, application, submitted_content["files"])
+    if replaced_texts or files_changed:
+        log_text = "lät ansökan vara som den var inskickad; det som inte skickats sparas här"
+        record_audit(session, actor, application, "restored", log_text, replaced=replaced_texts)
 
 
-def _put_back_files(
-    session: Session, application: Application, sent: Iterable[Mapping[str, str]]
+def _restore_attachments(
+    session: Session, application: Application, submitted_files: Iterable[Mapping[str, str]]
 ) -> bool:
     """Reset the attachments to those submitted; return whether any changed."""
-    wanted = {one["sha256"] for one in sent}
-    files = application_queries.every_file(session, application.id)
+    submitted_hashes = {file_entry["sha256"] for file_entry in submitted_files}
+    files = application_queries.list_all_attachments(session, application.id)
     attached = [file for file in files if file.removed_at is None]
-    added = [file for file in attached if file.file_version.sha256 not in wanted]
-    lost = wanted - {file.file_version.sha256 for file in attached}
+    added = [file for file in attached if file.file_version.sha256 not in submitted_hashes]
+    missing_hashes = submitted_hashes - {file.file_version.sha256 for file in attached}
     # The same file may have been removed and added more than once; restore its latest row.
-    again = {file.file_version.sha256: file for file in files if file.file_version.sha256 in lost}
+    to_restore = {
+        file.file_version.sha256: file
+        for file in files
+        if file.file_version.sha256 in missing_hashes
+    }
     for file in added:
         file.removed_at = clock.now()
-    for file in again.values():
+    for file in to_restore.values():
         file.removed_at = None
     session.flush()
     file_services.files_detached(session, None, [file.file_version_id for file in added])
-    return bool(added or again)
+    return bool(added or to_restore)
 
 
-def request(
+def request_completion(
     session: Session,
     *,
     actor: Actor,
@@ -98,8 +114,8 @@ def request(
     Raises:
         DomainError: on ``points`` or ``due_on``; ``completion.not_now``, ``.already_open``.
     """
-    application = application_queries.application_for_update(session, application_id)
-    completions.check_request(
+    application = application_queries.get_application_for_update(session, application_id)
+    completions.validate_request(
         form=application.form,
         state=application.state,
         points=points,
@@ -107,36 +123,44 @@ def request(
         today=clock.today(),
     )
     text = "\n\n".join([*(text for _, text in points), message])
-    refuse_personal_numbers(
+    require_no_personal_numbers(
         session, get_screening_place(application), services.IN_LETTER, points=text
     )
-    earlier = application_queries.completion_requests(session, application.id)
-    if any(one.state is CompletionState.OPEN for one in earlier):
+    earlier = application_queries.list_completion_requests(session, application.id)
+    if any(earlier_request.state is CompletionState.OPEN for earlier_request in earlier):
         raise DomainError("completion.already_open")
-    made = CompletionRequest(
+    completion = CompletionRequest(
         application=application,
         number=len(earlier) + 1,
         due_on=due_on,
         message=message.strip(),
         sent_at=clock.now(),
         sent_by=actor.name,
-        before_number=queries.last_submission_number(session, application.id),
+        before_number=queries.get_last_submission_number(session, application.id),
         points=[
-            CompletionPoint(position=place, key=key, text=text.strip())
-            for place, (key, text) in enumerate(points, start=1)
+            CompletionPoint(position=position, key=key, text=text.strip())
+            for position, (key, text) in enumerate(points, start=1)
         ],
     )
-    session.add(made)
+    session.add(completion)
     session.flush()
-    _send(session, actor, made, after_idea=after_idea)
-    parts = pluralize(len(points), "en del", "delar")
-    sentence = f"begärde komplettering av {parts} senast {due_on.isoformat()}"
-    asked = {point.key: point.text for point in made.points}
-    _note(session, actor, made, "request", sentence, number=made.number, points=asked)
-    return made
+    _send_request(session, actor, completion, after_idea=after_idea)
+    parts_text = pluralize(len(points), "en del", "delar")
+    log_text = f"begärde komplettering av {parts_text} senast {due_on.isoformat()}"
+    text_by_key = {point.key: point.text for point in completion.points}
+    _record_audit(
+        session,
+        actor,
+        completion,
+        "request",
+        log_text,
+        number=completion.number,
+        points=text_by_key,
+    )
+    return completion
 
 
-def ask_for_whole(
+def request_full_application(
     session: Session,
     *,
     actor: Actor,
@@ -152,14 +176,19 @@ def ask_for_whole(
     Raises:
         DomainError: ``completion.no_idea``, and what :func:`request` says no to.
     """
-    application = application_queries.application_for_update(session, application_id)
+    application = application_queries.get_application_for_update(session, application_id)
     if application.form.start is not tailoring.Start.IDEA:
         raise DomainError("completion.no_idea")
-    application.form_version, application.own_form = form.version, tailoring.stored(form)
-    points = [(page.key, page.lead) for page in tailoring.sections(form)]
-    wanted = "\n".join(f"Lägg till bilagan ”{one.label}”." for one in tailoring.attachments(form))
-    points.append((tailoring.FILES, wanted or "Lägg till de bilagor som ni vill skicka med."))
-    return request(
+    application.form_version, application.own_form = form.version, tailoring.serialize_form(form)
+    points = [(page.key, page.lead) for page in tailoring.list_sections(form)]
+    attachments_text = "\n".join(
+        f"Lägg till bilagan ”{attachment.label}”."
+        for attachment in tailoring.list_requested_attachments(form)
+    )
+    points.append(
+        (tailoring.FILES, attachments_text or "Lägg till de bilagor som ni vill skicka med.")
+    )
+    return request_completion(
         session,
         actor=actor,
         application_id=application_id,
@@ -170,48 +199,52 @@ def ask_for_whole(
     )
 
 
-def _send(session: Session, actor: Actor, made: CompletionRequest, *, after_idea: bool) -> None:
+def _send_request(
+    session: Session, actor: Actor, completion: CompletionRequest, *, after_idea: bool
+) -> None:
     """Write the request in Word, register it and mail it."""
-    application, due_on = made.application, made.due_on.isoformat()
-    context = completion_context(session, application, made)
-    file = made.file_version = files.render_and_store(
+    application, due_on = completion.application, completion.due_on.isoformat()
+    context = build_completion_context(session, application, completion)
+    file = completion.file_version = files.render_and_store(
         session,
         KOMPLETTERING,
         context,
-        KOMPLETTERING.properties(context, made.sent_at),
+        KOMPLETTERING.properties(context, completion.sent_at),
         actor=actor,
-        filename=f"Begäran om komplettering {context['dnr'].replace('/', '-')} {made.number}.docx",
-        title=f"Begäran om komplettering {made.number}, {application.name}",
+        filename=(
+            f"Begäran om komplettering {context['dnr'].replace('/', '-')} {completion.number}.docx"
+        ),
+        title=f"Begäran om komplettering {completion.number}, {application.name}",
     )
     content = f"Begäran om komplettering, svar senast {due_on}"
-    put_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
+    register_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
     attachments = notifications.screen_attachment(session, application, file)
     if after_idea:
         email = render_email(
             "funding/applying/email/full_application_request.txt",
             application=application,
-            request=letter_of(made),
+            request=build_email_content(completion),
             attachments=attachments,
         )
     else:
         email = render_email(
             "funding/applying/email/completion_request.txt",
             application=application,
-            request=letter_of(made),
-            lead_in=completions.lead_in(format_day(made.due_on)),
+            request=build_email_content(completion),
+            lead_in=completions.format_lead_in(format_day(completion.due_on)),
             attachments=attachments,
         )
     notifications.queue_emails(session, application, email, attachments=attachments)
 
 
-def letter_of(made: CompletionRequest) -> completions.Letter:
+def build_email_content(completion: CompletionRequest) -> completions.Letter:
     """Build the content for a request's e-mails, with an absolute link to it."""
-    known = completions.every_title(made.application.form_version)
+    title_by_key = completions.map_all_section_titles(completion.application.form_version)
     return completions.Letter(
-        due_on=made.due_on,
-        points=[(known[point.key], point.text) for point in made.points],
-        message=made.message,
-        link=build_application_url(made.application, f"/komplettering/{made.number}"),
+        due_on=completion.due_on,
+        points=[(title_by_key[point.key], point.text) for point in completion.points],
+        message=completion.message,
+        link=build_application_url(completion.application, f"/komplettering/{completion.number}"),
     )
 
 
@@ -224,17 +257,17 @@ def withdraw_request(
         NotFound: when there is no such request.
         DomainError: when it has been answered or withdrawn already.
     """
-    application = application_queries.application_for_update(session, application_id)
-    found = queries.completion_request(session, application_id, number)
-    sentence = "återkallade begäran om komplettering"
-    advance_request(session, actor, found, CompletionEvent.WITHDRAW, sentence)
-    restore(session, actor=actor, found=found)
+    application = application_queries.get_application_for_update(session, application_id)
+    completion = queries.get_completion_request(session, application_id, number)
+    log_text = "återkallade begäran om komplettering"
+    advance_request(session, actor, completion, CompletionEvent.WITHDRAW, log_text)
+    restore_last_submission(session, actor=actor, completion=completion)
     email = render_email("funding/applying/email/completion_withdrawn.txt", application=application)
     notifications.queue_emails(session, application, email)
-    return found
+    return completion
 
 
-def answer(
+def submit_completion(
     session: Session, *, actor: Actor, application_id: int, text: str = ""
 ) -> CompletionRequest:
     """Answer the open request for completion with a new, registered submission.
@@ -247,64 +280,78 @@ def answer(
             words either; on ``text`` for a personnummer.
     """
     text = text.strip()
-    application = application_queries.application_for_update(session, application_id)
-    found = application_queries.open_request(session, application_id)
-    if found is None:
+    application = application_queries.get_application_for_update(session, application_id)
+    completion = application_queries.find_open_completion_request(session, application_id)
+    if completion is None:
         raise DomainError("completion.none_open")
-    changes = changed_keys(session, application, found)
-    if (changes or not text) and still_missing(session, application, found):
+    changed_pages = list_changed_page_keys(session, application, completion)
+    if (changed_pages or not text) and list_remaining_problems(session, application, completion):
         raise DomainError("completion.still_missing")
-    if not changes and not text:
+    if not changed_pages and not text:
         raise DomainError("completion.nothing_changed")
-    refuse_personal_numbers(
+    require_no_personal_numbers(
         session, get_screening_place(application), services.IN_ANSWERS, text=text
     )
-    made = freeze(session, actor=actor, application=application)
-    for point in found.points:
-        write_head(session, application, point.key, made.content["sections"].get(point.key) or {})
-    found.answered_at, found.answer_number = made.submitted_at, made.number
-    found.answer_text = text
-    sentence = f"kompletterade ansökan, version {made.number}"
-    advance_request(session, actor, found, CompletionEvent.ANSWER, sentence)
-    content = f"Komplettering av ansökan, version {made.number}"
-    words = (
-        [services.keep_text(session, actor, "Svar på begäran om komplettering", text).id]
+    submission = create_submission(session, actor=actor, application=application)
+    for point in completion.points:
+        sync_summary_columns(
+            session, application, point.key, submission.content["sections"].get(point.key) or {}
+        )
+    completion.answered_at, completion.answer_number = submission.submitted_at, submission.number
+    completion.answer_text = text
+    log_text = f"kompletterade ansökan, version {submission.number}"
+    advance_request(session, actor, completion, CompletionEvent.ANSWER, log_text)
+    content = f"Komplettering av ansökan, version {submission.number}"
+    reply_file_ids = (
+        [services.store_text_file(session, actor, "Svar på begäran om komplettering", text).id]
         if text
         else []
     )
-    register_sending(session, actor, application, made, content, also=words)
+    register_submission(
+        session, actor, application, submission, content, extra_file_ids=reply_file_ids
+    )
     email = render_email(
-        "funding/applying/email/completion_receipt.txt", application=application, submission=made
+        "funding/applying/email/completion_receipt.txt",
+        application=application,
+        submission=submission,
     )
     notifications.queue_emails(session, application, email)
-    sentence = f"Komplettering av ansökan {application.name}"
-    services.news(session, actor, application, sentence, f"/skillnad/{made.number}")
-    return found
+    log_text = f"Komplettering av ansökan {application.name}"
+    services.notify_office(session, actor, application, log_text, f"/skillnad/{submission.number}")
+    return completion
 
 
-def still_missing(
-    session: Session, application: Application, found: CompletionRequest
-) -> tuple[Lack, ...]:
+def list_remaining_problems(
+    session: Session, application: Application, completion: CompletionRequest
+) -> tuple[FormProblem, ...]:
     """Return the blocking problems on the pages that the request asks about."""
-    asked = {point.key for point in found.points}
-    return tuple(lack for lack in check(session, application).hinders if lack.section in asked)
+    requested_keys = {point.key for point in completion.points}
+    return tuple(
+        problem
+        for problem in check_answers(session, application).hinders
+        if problem.section in requested_keys
+    )
 
 
-def changed_keys(
-    session: Session, application: Application, found: CompletionRequest
+def list_changed_page_keys(
+    session: Session, application: Application, completion: CompletionRequest
 ) -> frozenset[str]:
     """Return the keys of the requested pages that differ from the previous submission."""
-    before = queries.submission(session, application.id, found.before_number).content
-    now = application_queries.answers(session, application.id)
-    earlier = [one["sha256"] for one in before["files"]]
-    files = [
-        one.file_version.sha256
-        for one in application_queries.attached_files(session, application.id)
+    before = queries.get_submission(session, application.id, completion.before_number).content
+    current_answers = application_queries.get_answers(session, application.id)
+    submitted_hashes = [file_entry["sha256"] for file_entry in before["files"]]
+    current_hashes = [
+        attachment.file_version.sha256
+        for attachment in application_queries.list_attachments(session, application.id)
     ]
-    asked = {point.key for point in found.points}
-    changed = {key for key in asked if (before["sections"].get(key) or {}) != (now.get(key) or {})}
+    requested_keys = {point.key for point in completion.points}
+    changed = {
+        key
+        for key in requested_keys
+        if (before["sections"].get(key) or {}) != (current_answers.get(key) or {})
+    }
     # An attachment may be what was asked for on any page.
-    return frozenset(changed | ({tailoring.FILES} if files != earlier else set()))
+    return frozenset(changed | ({tailoring.FILES} if current_hashes != submitted_hashes else set()))
 
 
 def mark_read(
@@ -316,10 +363,10 @@ def mark_read(
         NotFound: when there is no such request.
         DomainError: ``completion.not_answered``.
     """
-    found = queries.completion_request(session, application_id, number)
-    if found.state is not CompletionState.ANSWERED:
+    completion = queries.get_completion_request(session, application_id, number)
+    if completion.state is not CompletionState.ANSWERED:
         raise DomainError("completion.not_answered")
-    if found.read_at is None:
-        found.read_at = clock.now()
-        _note(session, actor, found, "read", "granskade kompletteringen")
-    return found
+    if completion.read_at is None:
+        completion.read_at = clock.now()
+        _record_audit(session, actor, completion, "read", "granskade kompletteringen")
+    return completion

@@ -14,7 +14,7 @@ from app.funding.agreements import services as agreement_services
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationEvent
-from app.funding.applications.domain.changes import as_text, declined
+from app.funding.applications.domain.changes import build_declined_table, format_table_markup
 from app.funding.applications.models import Application
 from app.funding.applying import documents as papers
 from app.funding.applying import queries
@@ -33,11 +33,13 @@ def may_decline(session: Session, actor: Actor, application: Application) -> boo
 
     The money that it freed may have been granted to another by now.
     """
-    years = ruling_queries.granted_by_year(session, [application.id])
-    return is_office(actor, None) or all(ore > 0 for ore in years.values())
+    ore_by_year = ruling_queries.sum_granted_by_year(session, [application.id])
+    return is_office(actor, None) or all(ore > 0 for ore in ore_by_year.values())
 
 
-def decline(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:
+def decline_grant(
+    session: Session, *, actor: Actor, application_id: int, reason: str
+) -> Application:
     """Decline a grant before it is signed, returning the money to the frame (rule FRAME).
 
     It is the applicant's own act and needs no §. It is registered, both sides are notified, and it
@@ -46,20 +48,24 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
     Raises:
         DomainError: ``change.cannot_decline``, ``change.given_back``; on ``reason`` (rule F4).
     """
-    application = application_queries.application_for_update(session, application_id)
+    application = application_queries.get_application_for_update(session, application_id)
     if not application.awaits_agreement:
         raise DomainError("change.cannot_decline")
     if not may_decline(session, actor, application):
         raise DomainError("change.given_back")
-    services.refuse_personal_numbers(
+    services.require_no_personal_numbers(
         session, notifications.get_screening_place(application), services.IN_DECISION, reason=reason
     )
-    if agreement_queries.agreement(session, application.id) is not None:
+    if agreement_queries.find_agreement(session, application.id) is not None:
         agreement_services.give_up_agreement(session, actor=actor, application_id=application.id)
-    sentence = "anmälde att sökanden avstår från det som beviljades"
-    services.advance(session, actor, application, ApplicationEvent.CLOSE, sentence, reason=reason)
+    log_text = "anmälde att sökanden avstår från det som beviljades"
+    services.advance_application(
+        session, actor, application, ApplicationEvent.CLOSE, log_text, reason=reason
+    )
     application.declined_on = clock.today()
-    context = papers.declining_context(session, application, by=actor.name, reason=reason)
+    context = papers.build_decline_context(
+        session, application, reported_by=actor.name, reason=reason
+    )
     title = f"{context['dokumenttyp']}, {application.name}"
     file = files.render_and_store(
         session,
@@ -70,33 +76,35 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
         filename=f"{context['dokumenttyp']} {domain.clean_filename_part(application.name)}.docx",
         title=title,
     )
-    services.put_in_case(session, actor, application, RecordDirection.IN, title, [file.id])
+    services.register_in_case(session, actor, application, RecordDirection.IN, title, [file.id])
     attachments = notifications.screen_attachment(session, application, file)
     email = render_email(
         "funding/applying/email/declined.txt", application=application, attachments=attachments
     )
     notifications.queue_emails(session, application, email, attachments=attachments)
-    services.news(session, actor, application, title)
+    services.notify_office(session, actor, application, title)
     return application
 
 
-def declines_waiting(session: Session) -> tuple[AgendaMatter, ...]:
+def list_declines_awaiting_agenda(session: Session) -> tuple[AgendaMatter, ...]:
     """List the declined grants that are not yet reported to the board or on an agenda."""
     return tuple(
-        _for_the_board(session, one, day)
-        for one in queries.declined_unnoted(session)
-        if (day := one.declined_on)
+        _build_agenda_matter(session, application, day)
+        for application in queries.list_unnoted_declined_grants(session)
+        if (day := application.declined_on)
         and not any(
-            meeting.held_on >= day and meeting.held_on != one.decided_on
-            for meeting in proposals.standing_on(session, one)
+            meeting.held_on >= day and meeting.held_on != application.decided_on
+            for meeting in proposals.list_meetings_with_case(session, application)
         )
     )
 
 
-def _for_the_board(session: Session, application: Application, day: date) -> AgendaMatter:
-    table = as_text(declined(ruling_queries.granted_by_year(session, [application.id])))
+def _build_agenda_matter(session: Session, application: Application, day: date) -> AgendaMatter:
+    table = format_table_markup(
+        build_declined_table(ruling_queries.sum_granted_by_year(session, [application.id]))
+    )
     return AgendaMatter(
-        case_id=application_queries.case_id_of(application),
+        case_id=application_queries.get_case_id(application),
         heading=f"Meddelande om avstående, {application.title}",
         background=(
             f"{application.applicant} anmälde den {format_day(day)} att de avstår från det som "
@@ -107,9 +115,9 @@ def _for_the_board(session: Session, application: Application, day: date) -> Age
     )
 
 
-def call_up_decline(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bool:
+def put_decline_on_agenda(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bool:
     """Put a waiting declined grant on a meeting's agenda; return whether it was waiting."""
-    waiting = {one.case_id: one for one in declines_waiting(session)}
+    waiting = {matter.case_id: matter for matter in list_declines_awaiting_agenda(session)}
     if case_id in waiting:
         agenda_services.put_case_on_agenda(session, actor, meeting_id, waiting[case_id])
     return case_id in waiting

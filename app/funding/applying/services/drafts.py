@@ -14,21 +14,27 @@ from app.documents.files.domain import choose_annex_title
 from app.funding.agreements.queries import in_force
 from app.funding.applications import domain, models, services
 from app.funding.applications import queries as application_queries
-from app.funding.applications.domain.answers import numbers_in, read_answers
-from app.funding.applications.domain.budget import budget_of
+from app.funding.applications.domain.answers import list_personal_numbers, parse_answers
+from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.changes import (
     AMOUNTS,
     NEW_OWNERS_PAGES,
     Change,
     Topic,
-    applied_by_year,
-    asked_for,
-    first_amounts,
+    build_initial_amounts,
+    compute_requested_grant,
+    sum_applied_by_year,
 )
 from app.funding.applications.domain.form import BUDGET, LATEST_FORM, Answers, Section
-from app.funding.applications.domain.merging import Both, both_texts, merge
+from app.funding.applications.domain.merging import ConflictRow, build_conflict_rows, merge_answers
 from app.funding.applications.domain.refusals import AnswersRefused
-from app.funding.applications.domain.tailoring import FILES, Start, ready, section, stored
+from app.funding.applications.domain.tailoring import (
+    FILES,
+    Start,
+    build_preset_form,
+    find_section,
+    serialize_form,
+)
 from app.funding.applications.models import (
     Application,
     ApplicationPlace,
@@ -37,10 +43,10 @@ from app.funding.applications.models import (
 )
 from app.funding.applications.queries import calls
 from app.funding.applications.services import (
-    join,
-    note,
-    refuse_number_in_reason,
-    refuse_personal_numbers,
+    create_collaborator,
+    record_audit,
+    require_no_personal_number_in_reason,
+    require_no_personal_numbers,
 )
 from app.funding.applying import queries
 from app.kernel.core import clock
@@ -77,44 +83,44 @@ def create_draft(
 
     Raises:
         DomainError: ``application.cannot_extend`` when the earlier one has not been granted;
-            see ``in_force.obstacle``; over the login's limits on drafts.
+            see ``in_force.check_change_allowed``; over the login's limits on drafts.
         NotFound: when there is no such earlier application.
     """
-    _refuse_too_many_drafts(session, actor)
+    _enforce_draft_limits(session, actor)
     earlier = (
-        application_queries.application(session, extends_id) if extends_id is not None else None
+        application_queries.get_application(session, extends_id) if extends_id is not None else None
     )
     if (earlier is None and kind in domain.INHERITING) or (
         earlier and earlier.outcome not in domain.GRANTED
     ):
         raise DomainError("application.cannot_extend")
-    earlier = earlier and _latest(session, earlier)
-    asks_as = earlier or (calls.call(session, call_id) if call_id is not None else None)
-    made = Application(
+    earlier = earlier and _get_latest_changeable(session, earlier)
+    form_source = earlier or (calls.get_call(session, call_id) if call_id is not None else None)
+    draft = Application(
         call_id=call_id,
         extends_id=earlier.id if earlier else None,
         form_version=LATEST_FORM,
-        own_form=stored(replace(ready(Start.FILE), own=()))
+        own_form=serialize_form(replace(build_preset_form(Start.FILE), own=()))
         if as_file
-        else asks_as and stored(replace(asks_as.form, change=change)),
+        else form_source and serialize_form(replace(form_source.form, change=change)),
         kind=kind,
         on_paper=on_paper,
         created_at=clock.now(),
     )
-    session.add(made)
+    session.add(draft)
     session.flush()
     person_id = collaborator_id if collaborator_id or on_paper else actor.person_id
     if person_id is not None:
-        join(session, actor, made, person_id, domain.WriterPart.SUBMIT)
+        create_collaborator(session, actor, draft, person_id, domain.WriterPart.SUBMIT)
     if earlier is not None:
-        _inherit(session, actor, earlier, made)
-    elif as_last_time and (last := queries.last_sent_by(session, actor)):
-        _take_over_who(session, actor, last, made)
-    note(session, actor, made, "draft_created", "började skriva en ansökan")
-    return made
+        _inherit_answers(session, actor, earlier, draft)
+    elif as_last_time and (last_submitted := queries.find_last_submitted_by(session, actor)):
+        _copy_organisation_and_contacts(session, actor, last_submitted, draft)
+    record_audit(session, actor, draft, "draft_created", "började skriva en ansökan")
+    return draft
 
 
-def _refuse_too_many_drafts(session: Session, actor: Actor) -> None:
+def _enforce_draft_limits(session: Session, actor: Actor) -> None:
     if is_office(actor, None):
         return
     begun = queries.list_drafts_begun_by(session, actor.user_id)
@@ -125,54 +131,70 @@ def _refuse_too_many_drafts(session: Session, actor: Actor) -> None:
         raise DomainError("application.too_many_new_drafts", limit=MAX_NEW_DRAFTS_A_DAY)
 
 
-def _take_over_who(session: Session, actor: Actor, last: Application, made: Application) -> None:
+def _copy_organisation_and_contacts(
+    session: Session, actor: Actor, last_submitted: Application, draft: Application
+) -> None:
     """Copy organisation and contact answers whose questions match in both forms.
 
     Calls have questions of their own. The bank account is left out, so that somebody who writes for
     two organisations has to look at the page.
     """
-    answers = application_queries.answers(session, last.id)
+    answers = application_queries.get_answers(session, last_submitted.id)
     for key in NEW_OWNERS_PAGES:
-        before, now = section(last.form, key), section(made.form, key)
-        asked = {(one.name, one.label) for one in (before.fields if before else ())}
-        same = {one.name for one in (now.fields if now else ()) if (one.name, one.label) in asked}
-        same -= {"bankgiro", "plusgiro"}
-        if content := {name: one for name, one in answers.get(key, {}).items() if name in same}:
-            _add_row(session, actor, made, key, deepcopy(content))
-            write_head(session, made, key, content)
+        old_page, new_page = find_section(last_submitted.form, key), find_section(draft.form, key)
+        earlier_questions = {
+            (field.name, field.label) for field in (old_page.fields if old_page else ())
+        }
+        shared_names = {
+            field.name
+            for field in (new_page.fields if new_page else ())
+            if (field.name, field.label) in earlier_questions
+        }
+        shared_names -= {"bankgiro", "plusgiro"}
+        if content := {
+            name: answer for name, answer in answers.get(key, {}).items() if name in shared_names
+        }:
+            _add_section_row(session, actor, draft, key, deepcopy(content))
+            sync_summary_columns(session, draft, key, content)
 
 
-def _latest(session: Session, earlier: Application) -> Application:
+def _get_latest_changeable(session: Session, earlier: Application) -> Application:
     """Return the initiative's last signed application; raise if it cannot be changed."""
-    now = in_force.in_force(session, earlier)
-    if obstacle := in_force.obstacle(session, earlier, now):
+    current = in_force.find_in_force_in_chain(session, earlier)
+    if obstacle := in_force.check_change_allowed(session, earlier, current):
         raise obstacle
-    return now.applications[-1] if now else earlier
+    return current.applications[-1] if current else earlier
 
 
 _NEW_FOR_AN_EXTENSION = ("starts_on", "ends_on")
 
 
-def _inherit(session: Session, actor: Actor, earlier: Application, made: Application) -> None:
+def _inherit_answers(
+    session: Session, actor: Actor, earlier: Application, draft: Application
+) -> None:
     """Copy the earlier answers except the budget; an extension starts the day after."""
-    change = made.form.change
+    change = draft.form.change
     if change and change.has_amounts:
-        _add_row(session, actor, made, AMOUNTS, first_amounts(change))
-    for key, answers in sorted(application_queries.inherited(session, earlier).items()):
-        if made.topic is Topic.OWNER and key in NEW_OWNERS_PAGES:
+        _add_section_row(session, actor, draft, AMOUNTS, build_initial_amounts(change))
+    for key, answers in sorted(application_queries.get_inherited_answers(session, earlier).items()):
+        if draft.topic is Topic.OWNER and key in NEW_OWNERS_PAGES:
             continue
         content = deepcopy(answers)
         if key == "initiative":
-            content["kind"] = str(made.kind)
-        if made.kind is domain.ApplicationKind.EXTENSION and not change:
-            content = {n: v for n, v in content.items() if n not in _NEW_FOR_AN_EXTENSION}
+            content["kind"] = str(draft.kind)
+        if draft.kind is domain.ApplicationKind.EXTENSION and not change:
+            content = {
+                name: answer
+                for name, answer in content.items()
+                if name not in _NEW_FOR_AN_EXTENSION
+            }
             if key == "initiative" and earlier.ends_on:
                 content["starts_on"] = (earlier.ends_on + timedelta(days=1)).isoformat()
-        _add_row(session, actor, made, key, content)
-        write_head(session, made, key, content)
+        _add_section_row(session, actor, draft, key, content)
+        sync_summary_columns(session, draft, key, content)
 
 
-def _add_row(
+def _add_section_row(
     session: Session, actor: Actor, application: Application, key: str, content: dict[str, Any]
 ) -> ApplicationSection:
     row = ApplicationSection(
@@ -213,72 +235,90 @@ def save_section(
         DomainError: ``application.not_writable``, ``application.section_not_asked``.
         NotFound: when the form has no such page.
     """
-    application = application_queries.application_for_update(session, application_id)
-    page = db.or_404(section(application.form, key))
-    refuse_unwritable(session, application, key)
-    row = application_queries.section_row(session, application.id, key)
-    vouched = numbers_in(row.content) if row else []
-    kept, faults = read_answers(page, content, {*vouched, *no_personal_numbers})
-    if faults:
-        raise AnswersRefused(faults)
-    if new := set(numbers_in(kept)) - set(vouched):
-        note(session, actor, application, "no_personal_number", _vouched(page, new, what_number))
+    application = application_queries.get_application_for_update(session, application_id)
+    page = db.or_404(find_section(application.form, key))
+    require_editable_page(session, application, key)
+    row = application_queries.find_section_row(session, application.id, key)
+    approved_numbers = list_personal_numbers(row.content) if row else []
+    answers, errors = parse_answers(page, content, {*approved_numbers, *no_personal_numbers})
+    if errors:
+        raise AnswersRefused(errors)
+    if new_numbers := set(list_personal_numbers(answers)) - set(approved_numbers):
+        record_audit(
+            session,
+            actor,
+            application,
+            "no_personal_number",
+            _describe_approved_numbers(page, new_numbers, what_number),
+        )
     if row is not None and row.version_id != version:
-        merged = merge(page, kept, row.content, seen)
+        merged = merge_answers(page, answers, row.content, seen)
         if merged.disputed:
-            raise _conflict(row, actor, both_texts(page, merged, content, row.content))
-        _refuse_mismatch(page, merged.answers, kept, row.content)
-        kept = merged.answers
-    now, saves = clock.now(), row is None or kept != row.content
-    sits = row is not None and row.saved_by == actor.name and now - row.saved_at <= _SAME_SITTING
-    if saves and not sits:  # one log row per sitting
-        sentence = f"skrev i delen {page.title}"
-        note(session, actor, application, "section_saved", sentence, section=key)
+            raise _build_edit_conflict(
+                row, actor, build_conflict_rows(page, merged, content, row.content)
+            )
+        _require_consistent_merge(page, merged.answers, answers, row.content)
+        answers = merged.answers
+    now, has_changes = clock.now(), row is None or answers != row.content
+    is_same_sitting = (
+        row is not None and row.saved_by == actor.name and now - row.saved_at <= _SAME_SITTING
+    )
+    if has_changes and not is_same_sitting:  # one log row per sitting
+        log_text = f"skrev i delen {page.title}"
+        record_audit(session, actor, application, "section_saved", log_text, section=key)
     if row is None:
-        row = _add_row(session, actor, application, key, kept)
-    elif saves:
-        row.content, row.saved_at, row.saved_by = kept, now, actor.name
+        row = _add_section_row(session, actor, application, key, answers)
+    elif has_changes:
+        row.content, row.saved_at, row.saved_by = answers, now, actor.name
         session.flush()
     # A completion counts in lists and sums only once it is submitted (services.completions).
     if application.state is domain.ApplicationState.DRAFT:
-        write_head(session, application, key, row.content)
+        sync_summary_columns(session, application, key, row.content)
     return row
 
 
-def _refuse_mismatch(page: Section, merged: Answers, *sides: Answers) -> None:
+def _require_consistent_merge(page: Section, merged: Answers, *sides: Answers) -> None:
     """Refuse a merge of valid answers that is invalid, such as an end before a start."""
-    known = [fault for side in sides for fault in read_answers(page, side)[1]]
-    if faults := tuple(one for one in read_answers(page, merged)[1] if one not in known):
-        raise AnswersRefused(faults)
+    existing_errors = [error for side in sides for error in parse_answers(page, side)[1]]
+    if new_errors := tuple(
+        error for error in parse_answers(page, merged)[1] if error not in existing_errors
+    ):
+        raise AnswersRefused(new_errors)
 
 
-def refuse_unwritable(session: Session, application: Application, key: str) -> None:
+def require_editable_page(session: Session, application: Application, key: str) -> None:
     """Refuse an edit of a page that is now locked for the applicant.
 
     Raises:
         DomainError: ``application.not_writable``, ``application.section_not_asked``.
     """
-    access = application_queries.access(session, application)
+    access = application_queries.load_access(session, application)
     if not access.can_be_written:
         raise DomainError("application.not_writable")
-    if not access.opens(key):
+    if not access.can_edit_page(key):
         raise DomainError("application.section_not_asked")
 
 
-def _conflict(row: ApplicationSection, actor: Actor, texts: Iterable[Both]) -> EditConflict:
+def _build_edit_conflict(
+    row: ApplicationSection, actor: Actor, texts: Iterable[ConflictRow]
+) -> EditConflict:
     # The latest to save this part may be oneself, in another field.
-    other = row.saved_by if row.saved_by != actor.name else ""
-    return EditConflict(texts, version=row.version_id, other_person=other, other_time=row.saved_at)
+    other_person = row.saved_by if row.saved_by != actor.name else ""
+    return EditConflict(
+        texts, version=row.version_id, other_person=other_person, other_time=row.saved_at
+    )
 
 
-def _vouched(page: Section, numbers: Collection[str], reason: str) -> str:
-    refuse_number_in_reason(reason)
-    what = pluralize(len(numbers), "ett nummer", "nummer")
-    told = f": {reason}" if reason else ""
-    return f"angav att {what} i delen {page.title} inte är personnummer{told}"
+def _describe_approved_numbers(page: Section, numbers: Collection[str], reason: str) -> str:
+    require_no_personal_number_in_reason(reason)
+    count_text = pluralize(len(numbers), "ett nummer", "nummer")
+    reason_text = f": {reason}" if reason else ""
+    return f"angav att {count_text} i delen {page.title} inte är personnummer{reason_text}"
 
 
-def write_head(session: Session, application: Application, key: str, content: Answers) -> None:
+def sync_summary_columns(
+    session: Session, application: Application, key: str, content: Answers
+) -> None:
     """Copy the answers that lists, charts and searches need onto the application row."""
     if key == "organisation":
         application.organisation = content.get("name") or ""
@@ -286,7 +326,7 @@ def write_head(session: Session, application: Application, key: str, content: An
     elif key == "initiative":
         _write_initiative(session, application, content)
     elif key == BUDGET:
-        _write_applied(session, application, budget_of(content).applied)
+        _write_applied(session, application, read_budget(content).applied)
     if change := application.form.change:
         _write_change(session, application, change)
     session.flush()
@@ -301,12 +341,12 @@ def _write_applied(session: Session, application: Application, applied: Mapping[
 
 def _write_change(session: Session, application: Application, change: Change) -> None:
     """Store a change's resulting owner and period, and its net amounts (rule CHANGE)."""
-    answers = application_queries.answers(session, application.id)
-    after = asked_for(change, answers)
+    answers = application_queries.get_answers(session, application.id)
+    after = compute_requested_grant(change, answers)
     application.organisation, application.organisation_number = after.owner, after.owner_number
-    time = after if after.starts_on <= after.ends_on else change.before  # the check points it out
-    application.starts_on, application.ends_on = time.starts_on, time.ends_on
-    _write_applied(session, application, applied_by_year(change, answers))
+    period = after if after.starts_on <= after.ends_on else change.before  # the check points it out
+    application.starts_on, application.ends_on = period.starts_on, period.ends_on
+    _write_applied(session, application, sum_applied_by_year(change, answers))
 
 
 def _write_initiative(session: Session, application: Application, content: Answers) -> None:
@@ -314,22 +354,22 @@ def _write_initiative(session: Session, application: Application, content: Answe
     application.kind = domain.ApplicationKind(content.get("kind") or application.kind)
     direction = content.get("direction")
     application.direction = domain.InitiativeDirection(direction) if direction else None
-    application.starts_on = _day(content.get("starts_on"))
-    application.ends_on = _day(content.get("ends_on"))
-    own = ApplicationPlace.application_id == application.id
-    session.execute(delete(ApplicationPlace).where(own))
+    application.starts_on = _parse_day(content.get("starts_on"))
+    application.ends_on = _parse_day(content.get("ends_on"))
+    is_own_place = ApplicationPlace.application_id == application.id
+    session.execute(delete(ApplicationPlace).where(is_own_place))
     for name in content.get("municipalities") or ():
         session.add(ApplicationPlace(application_id=application.id, municipality=name))
 
 
-def _day(text: str | None) -> date | None:
+def _parse_day(text: str | None) -> date | None:
     return date.fromisoformat(text) if text else None
 
 
 MAX_FILES = 30
 
 
-def names_place(application_id: int) -> str:
+def get_attachment_names_place(application_id: int) -> str:
     """Return the screening key for personnummer in an application's attachment names."""
     return f"{models.ApplicationFile.__tablename__}:{application_id}"
 
@@ -350,27 +390,29 @@ def add_file(
             personnummer in its name (rule F4);
             ``application.too_many_files``, ``application.not_writable``; over the login's quota.
     """
-    application = application_queries.application_for_update(session, application_id)
-    refuse_unwritable(session, application, FILES)
+    application = application_queries.get_application_for_update(session, application_id)
+    require_editable_page(session, application, FILES)
     media_type = files.validate_upload(filename, content)
-    if len(application_queries.attached_files(session, application_id)) >= MAX_FILES:
+    if len(application_queries.list_attachments(session, application_id)) >= MAX_FILES:
         raise DomainError("application.too_many_files", field="file", limit=MAX_FILES)
     code, names = "application.file_personal_number", f"{title}\n\n\n{filename}"
-    refuse_personal_numbers(session, names_place(application_id), code, file=names)
-    named = choose_annex_title(title, filename)
+    require_no_personal_numbers(
+        session, get_attachment_names_place(application_id), code, file=names
+    )
+    attachment_title = choose_annex_title(title, filename)
     file = files.store_applicant_upload(
         session,
         actor=actor,
         kind="bilaga",
-        title=named,
+        title=attachment_title,
         filename=filename,
         media_type=media_type,
         content=content,
     )
-    made = services.attach(session, actor, application, named, file)
-    sentence = f"lade till en bilaga (fil {file.id})"
-    note(session, actor, application, "file_added", sentence, file_version_id=file.id)
-    return made
+    attachment = services.attach_file(session, actor, application, attachment_title, file)
+    log_text = f"lade till en bilaga (fil {file.id})"
+    record_audit(session, actor, application, "file_added", log_text, file_version_id=file.id)
+    return attachment
 
 
 def remove_file(
@@ -382,13 +424,18 @@ def remove_file(
         NotFound: when this application has no such attachment.
         DomainError: ``application.not_writable``, ``application.section_not_asked``.
     """
-    application = application_queries.application_for_update(session, application_id)
-    refuse_unwritable(session, application, FILES)
-    found = queries.attachment(session, application_id, file_id)
-    found.removed_at = clock.now()
-    sentence = f"tog bort en bilaga (fil {found.file_version_id})"
-    note(
-        session, actor, application, "file_removed", sentence, file_version_id=found.file_version_id
+    application = application_queries.get_application_for_update(session, application_id)
+    require_editable_page(session, application, FILES)
+    attachment = queries.get_attachment(session, application_id, file_id)
+    attachment.removed_at = clock.now()
+    log_text = f"tog bort en bilaga (fil {attachment.file_version_id})"
+    record_audit(
+        session,
+        actor,
+        application,
+        "file_removed",
+        log_text,
+        file_version_id=attachment.file_version_id,
     )
-    files.files_detached(session, actor, [found.file_version_id])
-    return found
+    files.files_detached(session, actor, [attachment.file_version_id])
+    return attachment

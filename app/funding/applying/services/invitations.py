@@ -11,7 +11,7 @@ from app.association.accounts.domain import hash_token, normalize_email
 from app.funding.applications import queries as application_queries
 from app.funding.applications import services as applications
 from app.funding.applications.domain import PART_WORDS
-from app.funding.applications.services import Colleague, note
+from app.funding.applications.services import Colleague, record_audit
 from app.funding.applying import queries
 from app.funding.applying.domain import invitations as rules
 from app.funding.applying.domain.invitations import InvitationState
@@ -40,7 +40,7 @@ def invite(
     Raises:
         DomainError: a limit is reached; on ``email`` when it is empty or invited already.
     """
-    application = application_queries.application_for_update(session, application_id)
+    application = application_queries.get_application_for_update(session, application_id)
     email = normalize_email(colleague.email)
     _check_new_invitation(session, actor, application_id, email)
     token = secrets.token_urlsafe(_TOKEN_BYTES)
@@ -56,18 +56,18 @@ def invite(
     )
     session.add(invitation)
     session.flush()
-    sentence = f"bjöd in en kollega: {PART_WORDS[colleague.part].lower()}"
-    note(session, actor, application, "invite_colleague", sentence)
+    log_text = f"bjöd in en kollega: {PART_WORDS[colleague.part].lower()}"
+    record_audit(session, actor, application, "invite_colleague", log_text)
     user = accounts.find_user_by_email(session, email)
     if not (user and user.closed_at) and not applications.is_office_address(session, email):
-        _send(session, invitation, token)
+        _send_invitation(session, invitation, token)
     return invitation
 
 
 def _check_new_invitation(session: Session, actor: Actor, application_id: int, email: str) -> None:
     if not email:
         raise DomainError("application.collaborator_email_missing", field="email")
-    for collaborator in application_queries.collaborators(session, application_id):
+    for collaborator in application_queries.list_collaborators(session, application_id):
         if normalize_email(collaborator.person.email) == email:
             name = collaborator.person.name
             raise DomainError("application.already_collaborator", field="email", name=name)
@@ -84,14 +84,14 @@ def _check_new_invitation(session: Session, actor: Actor, application_id: int, e
     )
 
 
-def _send(session: Session, invitation: ColleagueInvitation, token: str) -> None:
+def _send_invitation(session: Session, invitation: ColleagueInvitation, token: str) -> None:
     association = accounts.get_sender_name(session)
     email = render_email(
         "funding/applying/email/colleague_invitation.txt",
         association=association,
         inviter=invitation.invited_by,
         link=absolute_url(f"{PATH}/{token}"),
-        last_day=clock.local_date(invitation.created_at + rules.LIFE),
+        last_day=clock.local_date(invitation.created_at + rules.LIFETIME),
     )
     queue_rendered(
         session,
@@ -103,13 +103,15 @@ def _send(session: Session, invitation: ColleagueInvitation, token: str) -> None
     )
 
 
-def withdraw(session: Session, *, actor: Actor, application_id: int, invitation_id: int) -> None:
+def withdraw_invitation(
+    session: Session, *, actor: Actor, application_id: int, invitation_id: int
+) -> None:
     invitation = session.get(ColleagueInvitation, invitation_id, with_for_update=True)
     if invitation is None or invitation.application_id != application_id:
         raise NotFound
     if invitation.state is InvitationState.WAITING:
         invitation.state = InvitationState.WITHDRAWN
-        note(
+        record_audit(
             session, actor, invitation.application, "withdraw_invitation", "återkallade en inbjudan"
         )
 
@@ -122,11 +124,11 @@ def get_open_invitation(session: Session, token: str) -> ColleagueInvitation:
     return invitation
 
 
-def decline(session: Session, *, token: str) -> None:
+def decline_invitation(session: Session, *, token: str) -> None:
     get_open_invitation(session, token).state = InvitationState.DECLINED
 
 
-def accept(session: Session, *, actor: Actor, invitation: ColleagueInvitation) -> None:
+def accept_invitation(session: Session, *, actor: Actor, invitation: ColleagueInvitation) -> None:
     """Join the application as the signed-in owner of the invited address.
 
     Raises:
@@ -138,14 +140,14 @@ def accept(session: Session, *, actor: Actor, invitation: ColleagueInvitation) -
     if applications.is_office_address(session, invitation.email):
         raise DomainError("invitation.office")
     invitation.state = InvitationState.ACCEPTED
-    application = application_queries.application_for_update(session, invitation.application_id)
-    if actor.person_id not in application_queries.writers(session, application.id):
+    application = application_queries.get_application_for_update(session, invitation.application_id)
+    if actor.person_id not in application_queries.get_collaborator_ids(session, application.id):
         applications.ensure_applicant_seat(session, actor, actor.person_id)
-        applications.add(session, actor, application, user.person, invitation.part)
+        applications.add_collaborator(session, actor, application, user.person, invitation.part)
 
 
 def accept_signed_in(session: Session, *, actor: Actor, token: str) -> None:
-    accept(session, actor=actor, invitation=get_open_invitation(session, token))
+    accept_invitation(session, actor=actor, invitation=get_open_invitation(session, token))
 
 
 def accept_with_new_login(
@@ -154,7 +156,7 @@ def accept_with_new_login(
     """Create the login and join the application; return the link where a password is chosen.
 
     Raises:
-        DomainError: as ``accept`` and ``find_or_create_colleague``.
+        DomainError: as ``accept_invitation`` and ``find_or_create_colleague``.
     """
     invitation = get_open_invitation(session, token)
     colleague = Colleague(given_name, family_name, invitation.email)
@@ -163,13 +165,13 @@ def accept_with_new_login(
         raise DomainError("invitation.other_login")  # the link never replaces a password
     link = people.invite(session, actor=None, person_id=person.id, email=invitation.email)
     user = db.or_404(accounts.find_user_by_email(session, invitation.email))
-    accept(session, actor=Actor(user.id, person.id, person.name), invitation=invitation)
+    accept_invitation(session, actor=Actor(user.id, person.id, person.name), invitation=invitation)
     return link
 
 
-def delete_old(session: Session) -> None:
+def delete_old_invitations(session: Session) -> None:
     """Delete old invitations and their e-mails: they hold outsiders' names and addresses."""
-    is_old = ColleagueInvitation.created_at < clock.now() - rules.KEPT
+    is_old = ColleagueInvitation.created_at < clock.now() - rules.RETENTION
     session.execute(delete(ColleagueInvitation).where(is_old))
     outbox.delete_orphans(
         session,

@@ -12,24 +12,30 @@ from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.documents import kinds
 from app.documents.files import services as file_services
-from app.funding.agreements.queries.in_force import in_force
+from app.funding.agreements.queries.in_force import find_in_force_in_chain
 from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications, services
 from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
 from app.funding.applications.domain import ApplicationState, changes, form
-from app.funding.applications.domain.refusals import Lack, error
-from app.funding.applications.domain.tailoring import Start, attachments
+from app.funding.applications.domain.refusals import FormProblem, build_error
+from app.funding.applications.domain.tailoring import Start, list_requested_attachments
 from app.funding.applications.models import Application, Submission
-from app.funding.applications.services import advance, keep_scan, news, note, put_in_case
+from app.funding.applications.services import (
+    advance_application,
+    notify_office,
+    record_audit,
+    register_in_case,
+    store_scan,
+)
 from app.funding.applying import documents as papers
 from app.funding.applying import domain, queries
-from app.funding.applying.domain import Promise, checks, completions, limits
-from app.funding.applying.queries import obstacle_to_sending
+from app.funding.applying.domain import ExpectedSchedule, checks, completions, limits
+from app.funding.applying.queries import check_change_submittable
 from app.funding.applying.services import questions
 from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.services import opinions
-from app.funding.preparation.services.rounds import call_off
+from app.funding.preparation.services.rounds import notify_group_of_withdrawal
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock, errors
 from app.kernel.core.actor import Actor
@@ -43,105 +49,125 @@ if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
 
-def freeze(session: Session, *, actor: Actor | None, application: Application) -> Submission:
+def create_submission(
+    session: Session, *, actor: Actor | None, application: Application
+) -> Submission:
     """Snapshot the answers as the next submission, with its SHA-256 and Word document.
 
     The content is ``{"sections": …, "files": [{"title", "sha256", "filename"}]}``; its hash is of
     the canonical JSON. Nothing is checked and no state changes: the callers do that.
     """
-    files = _attachments(session, application)
-    sections = application_queries.answers(session, application.id)
-    content = {"sections": sections, "files": [asdict(one) for one in files]}
-    number = queries.last_submission_number(session, application.id) + 1
-    by = actor.name if actor else audit_log.SYSTEM_NAME
-    sending = papers.Sending(number, clock.now(), by, checks.fingerprint(content))
-    context = papers.application_context(session, application, sections, files, sending=sending)
-    made = Submission(
+    files = _list_attached_files(session, application)
+    sections = application_queries.get_answers(session, application.id)
+    content = {"sections": sections, "files": [asdict(file) for file in files]}
+    number = queries.get_last_submission_number(session, application.id) + 1
+    submitted_by = actor.name if actor else audit_log.SYSTEM_NAME
+    details = papers.SubmissionDetails(
+        number, clock.now(), submitted_by, checks.hash_submission(content)
+    )
+    context = papers.build_application_context(
+        session, application, sections, files, submission=details
+    )
+    submission = Submission(
         application_id=application.id,
         number=number,
         form_version=application.form_version,
         own_form=application.own_form,
         content=content,
-        sha256=sending.sha256,
-        submitted_at=sending.at,
-        submitted_by=by,
+        sha256=details.sha256,
+        submitted_at=details.at,
+        submitted_by=submitted_by,
         file_version=file_services.render_and_store(
             session,
             kinds.ANSOKAN,
             context,
-            kinds.ANSOKAN.properties(context, sending.at),
+            kinds.ANSOKAN.properties(context, details.at),
             actor=actor,
-            filename=papers.application_filename(application, number),
+            filename=papers.build_application_filename(application, number),
             title=f"Ansökan {application.name}".strip(),
         ),
     )
-    session.add(made)
+    session.add(submission)
     session.flush()
-    return made
+    return submission
 
 
-def _attachments(session: Session, application: Application) -> list[papers.AttachedFile]:
+def _list_attached_files(session: Session, application: Application) -> list[papers.AttachedFile]:
     return [
-        papers.AttachedFile(one.title, one.file_version.filename, one.file_version.sha256)
-        for one in application_queries.attached_files(session, application.id)
+        papers.AttachedFile(
+            attachment.title, attachment.file_version.filename, attachment.file_version.sha256
+        )
+        for attachment in application_queries.list_attachments(session, application.id)
     ]
 
 
-def draft(session: Session, application: Application) -> file_services.RenderedFile:
+def render_draft_document(session: Session, application: Application) -> file_services.RenderedFile:
     """Render the application in Word as it would be submitted now, without storing it."""
-    context = draft_context(session, application)
+    context = build_draft_context(session, application)
     # Dated to the day, so that the same answers give the same bytes all day.
     made_at = datetime.combine(clock.today(), time(), clock.STOCKHOLM)
     rendered = file_services.render_document(
         session, kinds.ANSOKAN, context, kinds.ANSOKAN.properties(context, made_at)
     )
-    return file_services.RenderedFile(papers.application_filename(application, 0), rendered)
+    return file_services.RenderedFile(papers.build_application_filename(application, 0), rendered)
 
 
-def draft_context(session: Session, application: Application) -> Context:
+def build_draft_context(session: Session, application: Application) -> Context:
     """Build the application's template data from its current answers."""
-    answers = application_queries.answers(session, application.id)
-    files = _attachments(session, application)
-    return papers.application_context(session, application, answers, files)
+    answers = application_queries.get_answers(session, application.id)
+    files = _list_attached_files(session, application)
+    return papers.build_application_context(session, application, answers, files)
 
 
-def lacks_of(session: Session, application: Application, content: form.Content) -> tuple[Lack, ...]:
+def list_problems(
+    session: Session, application: Application, content: form.Content
+) -> tuple[FormProblem, ...]:
     """Return the errors and warnings for these answers today, including a change's."""
     files = (
-        application_queries.attached_files(session, application.id)
-        if attachments(application.form)
+        application_queries.list_attachments(session, application.id)
+        if list_requested_attachments(application.form)
         else []
     )
-    found = checks.missing(
+    problems = checks.check_application(
         application.form,
         # The kind is chosen when the draft is begun, before its page has been saved.
         {**content, "initiative": content.get("initiative") or {"kind": str(application.kind)}},
         today=clock.today(),
-        goes_on=application.extends_id is not None,
-        attached=[one.title for one in files],
+        continues_grant=application.extends_id is not None,
+        attached_titles=[attachment.title for attachment in files],
     )
     if application.extends_id is None:
-        return found
-    order = list(completions.titles(application.form))
-    found += tuple(_lacks_of_change(session, application, content, order[0]))
-    return tuple(sorted(found, key=lambda lack: order.index(lack.section)))
+        return problems
+    order = list(completions.map_section_titles(application.form))
+    problems += tuple(_check_change(session, application, content, order[0]))
+    return tuple(sorted(problems, key=lambda problem: order.index(problem.section)))
 
 
 @dataclass(frozen=True, slots=True)
-class Checked:
+class CheckResult:
     """An application's problems, those that block submission, and each page's state."""
 
-    lacks: tuple[Lack, ...]
-    hinders: tuple[Lack, ...]
+    lacks: tuple[FormProblem, ...]
+    hinders: tuple[FormProblem, ...]
     states: Mapping[str, checks.SectionState]
 
 
-def check(session: Session, application: Application, read: form.Content | None = None) -> Checked:
+def check_answers(
+    session: Session, application: Application, loaded_answers: form.Content | None = None
+) -> CheckResult:
     """Check an application's current answers; pass them in if they are already loaded."""
-    answers = read if read is not None else application_queries.answers(session, application.id)
-    lacks = lacks_of(session, application, answers)
-    hinders = checks.hindering(lacks, parties_override=bool(application.parties_override))
-    return Checked(lacks, hinders, checks.section_states(application.form, answers, lacks))
+    answers = (
+        loaded_answers
+        if loaded_answers is not None
+        else application_queries.get_answers(session, application.id)
+    )
+    problems = list_problems(session, application, answers)
+    blocking = checks.list_blocking_problems(
+        problems, parties_override=bool(application.parties_override)
+    )
+    return CheckResult(
+        problems, blocking, checks.compute_section_states(application.form, answers, problems)
+    )
 
 
 def is_late(application: Application, day: date) -> bool:
@@ -150,57 +176,73 @@ def is_late(application: Application, day: date) -> bool:
     return checks.is_late(day, closes_on=closes_on, reopened_until=application.reopened_until)
 
 
-def _lacks_of_change(
+def _check_change(
     session: Session, application: Application, content: form.Content, first_page: str
-) -> Iterable[Lack]:
-    now = in_force(session, application)
-    if obstacle := obstacle_to_sending(session, application, now):
-        yield error(first_page, "", obstacle.code, errors.format_error(obstacle))
+) -> Iterable[FormProblem]:
+    current = find_in_force_in_chain(session, application)
+    if obstacle := check_change_submittable(session, application, current):
+        yield build_error(first_page, "", obstacle.code, errors.format_error(obstacle))
     if change := application.form.change:
-        least = now.least(change, changes.asked_for(change, content)) if now else {}
-        yield from changes.lacks(change, content, least)
-        yield from changes.remarks(change, content, now.used if now else {})
-    elif now:
-        starts_as = now.applications[-1].starts_on
-        yield from changes.whole_form_lacks(now.grant, content, starts_as=starts_as)
+        minimums = (
+            current.compute_minimum_amounts(
+                change, changes.compute_requested_grant(change, content)
+            )
+            if current
+            else {}
+        )
+        yield from changes.check_change(change, content, minimums)
+        yield from changes.list_change_warnings(change, content, current.used if current else {})
+    elif current:
+        inherited_starts_on = current.applications[-1].starts_on
+        yield from changes.check_full_form_change(
+            current.grant, content, inherited_starts_on=inherited_starts_on
+        )
 
 
 _PREPARED = frozenset({ApplicationState.READY_FOR_BOARD, ApplicationState.ON_AGENDA})
 
 
-def promised(session: Session, application: Application, *, if_sent_now: bool = False) -> Promise:
+def get_expected_schedule(
+    session: Session, application: Application, *, if_sent_now: bool = False
+) -> ExpectedSchedule:
     """Return who prepares the application and when, and the expected board date.
 
     ``if_sent_now`` gives the schedule that a draft would get today. Until it is on an agenda, the
     board date is the first planned meeting that leaves time for preparation. Unplanned steps are
     left out, and so is everything once it is decided.
     """
-    draft = application.state is ApplicationState.DRAFT
-    if application.state not in application_domain.UNDECIDED and not (if_sent_now and draft):
-        return Promise()
+    is_draft = application.state is ApplicationState.DRAFT
+    if application.state not in application_domain.UNDECIDED and not (if_sent_now and is_draft):
+        return ExpectedSchedule()
     if application.form.start is Start.IDEA:  # the office reads it; it comes to no decision
-        return Promise()
-    latest = preparation_queries.standing(session, application.id)
-    day = latest.meets_on if latest else None
-    return Promise(
-        prepared_by=latest.group if latest else "",
-        prepared_on=day,
-        board_on=_board(session, application, day),
+        return ExpectedSchedule()
+    preparation = preparation_queries.find_latest_round(session, application.id)
+    prepared_on = preparation.meets_on if preparation else None
+    return ExpectedSchedule(
+        prepared_by=preparation.group if preparation else "",
+        prepared_on=prepared_on,
+        board_on=_estimate_board_day(session, application, prepared_on),
         is_prepared=application.state in _PREPARED,
         said_on=clock.today(),
     )
 
 
-def _board(session: Session, application: Application, prepared_on: date | None) -> date | None:
+def _estimate_board_day(
+    session: Session, application: Application, prepared_on: date | None
+) -> date | None:
     if application.state is ApplicationState.ON_AGENDA:
-        return ruling_queries.board_day(session, application.id)
+        return ruling_queries.find_board_day(session, application.id)
     today = clock.today()
-    came = application.submitted_at
-    first = checks.ready_from(clock.local_date(came) if came else today)
-    waited_for = application_queries.open_request(session, application.id)
-    earliest = max(today, prepared_on or first, waited_for.due_on if waited_for else today)
-    ahead = agenda_queries.list_meetings_ahead(session, earliest)
-    days = [meeting.held_on for meeting in ahead if meeting.held_on >= earliest]
+    submitted_at = application.submitted_at
+    ready_on = checks.compute_earliest_board_day(
+        clock.local_date(submitted_at) if submitted_at else today
+    )
+    open_completion = application_queries.find_open_completion_request(session, application.id)
+    earliest = max(
+        today, prepared_on or ready_on, open_completion.due_on if open_completion else today
+    )
+    meetings = agenda_queries.list_meetings_ahead(session, earliest)
+    days = [meeting.held_on for meeting in meetings if meeting.held_on >= earliest]
     return min(days, default=None)
 
 
@@ -212,7 +254,7 @@ class Scan:
     content: bytes
 
 
-def submit(
+def submit_application(
     session: Session,
     *,
     actor: Actor,
@@ -231,14 +273,14 @@ def submit(
         DomainError: what is missing, after the last day (the application's machine); on
             ``received_on``, ``late_reason`` or ``scan``.
     """
-    application = application_queries.application_for_update(session, application_id)
+    application = application_queries.get_application_for_update(session, application_id)
     if application.extends_id is not None:  # of two changes sent at once, one sees the other
-        application_queries.application_for_update(session, application.extends_id)
-    came_on = _came_on(application, received_on, late_reason, scan)
+        application_queries.get_application_for_update(session, application.extends_id)
+    arrived_on = _resolve_arrival_day(application, received_on, late_reason, scan)
     reason = late_reason.strip()
-    late = is_late(application, came_on) and not reason
+    late = is_late(application, arrived_on) and not reason
     facts = application_domain.ApplicationFacts(
-        missing=len(check(session, application).hinders), after_last_day=late
+        missing=len(check_answers(session, application).hinders), after_last_day=late
     )
     application_domain.APPLICATION_MACHINE.next_state(
         application.state, application_domain.ApplicationEvent.SUBMIT, facts
@@ -247,58 +289,78 @@ def submit(
     heading = f"{application.about}, {application.name}"
     case = application.case = register.open_case(
         session,
-        actor=_registrar(actor, application),
+        actor=_get_registrar(actor, application),
         heading=heading,
         counterpart=application.organisation,
-        opened_on=came_on,
+        opened_on=arrived_on,
     )
     application.submitted_at = (
         clock.now()
-        if came_on == clock.today()
-        else datetime.combine(came_on, time(12), clock.STOCKHOLM)
+        if arrived_on == clock.today()
+        else datetime.combine(arrived_on, time(12), clock.STOCKHOLM)
     )
-    is_whole = application.form.start is Start.FILE  # whoever reads the application reads the file
-    if scan and is_whole:
-        kept = _keep_scan(session, actor, application, scan)
-        services.attach(session, actor, application, "Ansökan så som den kom in", kept)
-    made = freeze(session, actor=actor, application=application)
-    scanned = [_keep_scan(session, actor, application, scan).id] if scan and not is_whole else []
-    register_sending(session, actor, application, made, heading, also=scanned, dated=came_on)
-    questions.register_earlier(session, application)
-    sentence = "skickade in ansökan" + (", efter sista dagen" if reason else "")
-    advance(
+    is_file_application = (
+        application.form.start is Start.FILE
+    )  # whoever reads the application reads the file
+    if scan and is_file_application:
+        scan_file = _validate_and_store_scan(session, actor, application, scan)
+        services.attach_file(session, actor, application, "Ansökan så som den kom in", scan_file)
+    submission = create_submission(session, actor=actor, application=application)
+    scan_file_ids = (
+        [_validate_and_store_scan(session, actor, application, scan).id]
+        if scan and not is_file_application
+        else []
+    )
+    register_submission(
+        session,
+        actor,
+        application,
+        submission,
+        heading,
+        extra_file_ids=scan_file_ids,
+        dated=arrived_on,
+    )
+    questions.register_draft_questions(session, application)
+    log_text = "skickade in ansökan" + (", efter sista dagen" if reason else "")
+    advance_application(
         session,
         actor,
         application,
         application_domain.ApplicationEvent.SUBMIT,
-        sentence,
+        log_text,
         reason=reason,
     )
-    _mail_receipt(session, application, made, case.number, link)
-    what = f"Ny ansökan: {application.name}, {application.organisation}"
-    news(session, actor, application, what)
-    return made
+    _email_receipt(session, application, submission, case.number, link)
+    notice = f"Ny ansökan: {application.name}, {application.organisation}"
+    notify_office(session, actor, application, notice)
+    return submission
 
 
-def register_sending(
+def register_submission(
     session: Session,
     actor: Actor,
     application: Application,
-    made: Submission,
+    submission: Submission,
     content: str,
     *,
-    also: Iterable[int] = (),
+    extra_file_ids: Iterable[int] = (),
     dated: date | None = None,
 ) -> None:
     """Register a submission in the case with its attachments (rules O1, O2)."""
-    attached = [
-        one.file_version_id for one in application_queries.attached_files(session, application.id)
+    attachment_ids = [
+        attachment.file_version_id
+        for attachment in application_queries.list_attachments(session, application.id)
     ]
-    files, registrar = [made.file_version_id, *also, *attached], _registrar(actor, application)
-    put_in_case(session, registrar, application, RecordDirection.IN, content, files, dated=dated)
+    file_ids, registrar = (
+        [submission.file_version_id, *extra_file_ids, *attachment_ids],
+        _get_registrar(actor, application),
+    )
+    register_in_case(
+        session, registrar, application, RecordDirection.IN, content, file_ids, dated=dated
+    )
 
 
-def _came_on(
+def _resolve_arrival_day(
     application: Application, received_on: date | None, late_reason: str, scan: Scan | None
 ) -> date:
     """Return the arrival date: today, or the validated date of an application on paper."""
@@ -316,12 +378,12 @@ def _came_on(
     return received_on
 
 
-def _registrar(actor: Actor, application: Application) -> Actor | None:
+def _get_registrar(actor: Actor, application: Application) -> Actor | None:
     """Return who registers: the actor for paper, otherwise None for the system."""
     return actor if application.on_paper else None
 
 
-def _keep_scan(
+def _validate_and_store_scan(
     session: Session, actor: Actor, application: Application, scan: Scan
 ) -> "FileVersion":
     try:
@@ -329,26 +391,28 @@ def _keep_scan(
     except DomainError as error:
         raise DomainError(error.code, field="scan", **error.details) from None
     title = f"Ansökan {application.name}, så som den kom in"
-    return keep_scan(session, actor, title, scan.filename, media_type, scan.content)
+    return store_scan(session, actor, title, scan.filename, media_type, scan.content)
 
 
-def _mail_receipt(
-    session: Session, application: Application, made: Submission, number: str, link: str
+def _email_receipt(
+    session: Session, application: Application, submission: Submission, case_number: str, link: str
 ) -> None:
     received_at = application.submitted_at if application.on_paper else None
     email = render_email(
         "funding/applying/email/receipt.txt",
         application=application,
-        submission=made,
-        case_number=number,
-        sentences=domain.receipt_sentences(number, promised(session, application)),
+        submission=submission,
+        case_number=case_number,
+        sentences=domain.build_receipt_sentences(
+            case_number, get_expected_schedule(session, application)
+        ),
         received_on=received_at and clock.local_date(received_at),
         link=link,
     )
     notifications.queue_emails(session, application, email)
 
 
-def reopen(
+def extend_submission_deadline(
     session: Session,
     *,
     actor: Actor,
@@ -362,7 +426,7 @@ def reopen(
     Raises:
         DomainError: on ``until`` or ``reason``; ``application.only_drafts`` for one that is sent.
     """
-    application = application_queries.application_for_update(session, application_id)
+    application = application_queries.get_application_for_update(session, application_id)
     if application.state is not ApplicationState.DRAFT:
         raise DomainError("application.only_drafts")
     if until < clock.today():
@@ -371,8 +435,8 @@ def reopen(
     if not reason:
         raise DomainError("application.reason_missing", field="reason")
     application.reopened_until = until
-    day, sentence = until.isoformat(), f"öppnade ansökan till och med {until}: {reason}"
-    note(session, actor, application, "reopen", sentence, until=day, reason=reason)
+    day, log_text = until.isoformat(), f"öppnade ansökan till och med {until}: {reason}"
+    record_audit(session, actor, application, "reopen", log_text, until=day, reason=reason)
     email = render_email(
         "funding/applying/email/reopened.txt", application=application, last_day=until, link=link
     )
@@ -380,7 +444,9 @@ def reopen(
     return application
 
 
-def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str = "") -> None:
+def withdraw_application(
+    session: Session, *, actor: Actor, application_id: int, reason: str = ""
+) -> None:
     """Withdraw an application for good, at any time before the board considers it.
 
     A draft's files are erased. What has been submitted stays in its case, where the withdrawal is
@@ -391,39 +457,45 @@ def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str
         DomainError: ``application.board_treats_it`` from the day of the meeting; what the
             application's machine says no to.
     """
-    application = application_queries.application_for_update(session, application_id)
+    application = application_queries.get_application_for_update(session, application_id)
     reason = reason.strip()
-    if refusal := too_late_to_withdraw(session, application):
-        raise refusal
+    if error := check_withdrawal_allowed(session, application):
+        raise error
     if application.state is ApplicationState.ON_AGENDA:
         agenda_services.take_case_off_agenda(
-            session, actor, application_queries.case_id_of(application)
+            session, actor, application_queries.get_case_id(application)
         )
-    if asked := application_queries.open_request(session, application.id):
-        sentence = "avslutade begäran om komplettering, eftersom ansökan återtogs"
+    if completion := application_queries.find_open_completion_request(session, application.id):
+        log_text = "avslutade begäran om komplettering, eftersom ansökan återtogs"
         services.advance_request(
-            session, actor, asked, application_domain.CompletionEvent.WITHDRAW, sentence
+            session, actor, completion, application_domain.CompletionEvent.WITHDRAW, log_text
         )
     event = application_domain.ApplicationEvent.WITHDRAW
-    advance(session, actor, application, event, "återtog ansökan", reason=reason)
-    attached = application_queries.attached_files(session, application.id)
-    file_services.files_detached(session, actor, [row.file_version_id for row in attached])
+    advance_application(session, actor, application, event, "återtog ansökan", reason=reason)
+    attachments_left = application_queries.list_attachments(session, application.id)
+    file_services.files_detached(session, actor, [row.file_version_id for row in attachments_left])
     if application.case_id is None:
         return
     content = "Återtagande av ansökan" + (f": {reason}" if reason else "")
-    put_in_case(session, _registrar(actor, application), application, RecordDirection.IN, content)
+    register_in_case(
+        session, _get_registrar(actor, application), application, RecordDirection.IN, content
+    )
     email = render_email(
         "funding/applying/email/withdrawn.txt", application=application, withdrawn_by=actor.name
     )
     notifications.queue_emails(session, application, email)
-    news(session, actor, application, f"Ansökan {application.name} är återtagen")
-    if preparation := preparation_queries.open_preparation(session, application.id):
-        call_off(session, application=application, preparation=preparation)
+    notify_office(session, actor, application, f"Ansökan {application.name} är återtagen")
+    if preparation := preparation_queries.find_open_round_for_update(session, application.id):
+        notify_group_of_withdrawal(session, application=application, preparation=preparation)
         opinions.leave_meeting(preparation)
 
 
-def too_late_to_withdraw(session: Session, application: Application) -> DomainError | None:
+def check_withdrawal_allowed(session: Session, application: Application) -> DomainError | None:
     """Return the error that blocks withdrawal from the board's meeting day on, or None."""
     on_agenda = application.state is ApplicationState.ON_AGENDA
-    day = ruling_queries.board_day(session, application.id) if on_agenda else None
-    return DomainError("application.board_treats_it") if day and day <= clock.today() else None
+    board_day = ruling_queries.find_board_day(session, application.id) if on_agenda else None
+    return (
+        DomainError("application.board_treats_it")
+        if board_day and board_day <= clock.today()
+        else None
+    )

@@ -11,8 +11,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.text import word_reader
 from app.kernel.text.office_archive import LimitError, open_archive
 
-_STRUCK = "Texten är överstruken och är inte med."
-_BOXED = "Texten står i en textruta. Kontrollera att den har kommit med under rätt fråga."
+_STRUCK_THROUGH_NOTICE = "Texten är överstruken och är inte med."
+_TEXT_BOX_NOTICE = "Texten står i en textruta. Kontrollera att den har kommit med under rätt fråga."
 
 
 def read_blocks(content: bytes) -> list[Block]:
@@ -35,10 +35,10 @@ def read_blocks(content: bytes) -> list[Block]:
         is_table = isinstance(block, word_reader.Table)
         blocks.append(_read_table(block) if isinstance(block, word_reader.Table) else block.text)
         for paragraph in word_reader.iter_paragraphs((block,)):
-            blocks += [Notice(text, _STRUCK) for text in paragraph.struck]
+            blocks += [Notice(text, _STRUCK_THROUGH_NOTICE) for text in paragraph.struck]
             # Outside the tables all text is listed anyway.
             if is_table and paragraph.in_text_box and paragraph.text.strip():
-                blocks.append(Notice(paragraph.text, _BOXED))
+                blocks.append(Notice(paragraph.text, _TEXT_BOX_NOTICE))
     return [block for block in blocks if block]
 
 

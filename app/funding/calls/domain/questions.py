@@ -10,12 +10,12 @@ from app.funding.applications.domain.form import (
     COST_CATEGORIES,
     Answers,
     Field,
+    FieldType,
     Section,
-    Sort,
 )
 from app.funding.applications.domain.tailoring import (
     Ask,
-    OwnQuestion,
+    CustomQuestion,
     Place,
     Rhythm,
     Start,
@@ -45,31 +45,31 @@ RHYTHM_WORDS = {
 }
 ASK_WORDS = {Ask.REQUIRED: "Krävs", Ask.OPTIONAL: "Valfri", Ask.OFF: "Frågas inte"}
 SORT_WORDS = {
-    Sort.LINE: "Kort text",
-    Sort.TEXT: "Lång text",
-    Sort.WHOLE: "Heltal",
-    Sort.DAY: "Datum",
-    Sort.YES_NO: "Ja eller nej",
-    Sort.CHOICE: "Ett val",
-    Sort.CHOICES: "Flera val",
+    FieldType.LINE: "Kort text",
+    FieldType.TEXT: "Lång text",
+    FieldType.WHOLE: "Heltal",
+    FieldType.DAY: "Datum",
+    FieldType.YES_NO: "Ja eller nej",
+    FieldType.CHOICE: "Ett val",
+    FieldType.CHOICES: "Flera val",
 }
 _FILES = Section(tailoring.FILES, "Bilagor", "Bilagor som ni vill ha till ansökan.")
 _OWN = "own"
 _ASK = "ask_"  # before the names of questions: here they are no dates, ages or telephones
 
 
-def parts(form: TailoredForm) -> tuple[Section, ...]:
+def list_editable_parts(form: TailoredForm) -> tuple[Section, ...]:
     """List every form page that can be customised, with the attachments last."""
-    return (*tailoring.every_section(form.version), _FILES)
+    return (*tailoring.list_selectable_sections(form.version), _FILES)
 
 
-def about_parts(form: TailoredForm) -> Section:
+def build_overview_editor(form: TailoredForm) -> Section:
     """Build the editor page for included pages, cost categories, reporting and terms."""
-    fixed = {page for page, _ in tailoring.always_asked(form.start)}
-    free = {
+    mandatory_pages = {page for page, _ in tailoring.get_mandatory_questions(form.start)}
+    optional_pages = {
         page.key: page.title
-        for page in tailoring.every_section(form.version)
-        if page.key not in {tailoring.MORE, *fixed}
+        for page in tailoring.list_selectable_sections(form.version)
+        if page.key not in {tailoring.MORE, *mandatory_pages}
     }
     return Section(
         "form",
@@ -79,10 +79,10 @@ def about_parts(form: TailoredForm) -> Section:
             Field(
                 "parts",
                 "Delar som ingår",
-                Sort.CHOICES,
+                FieldType.CHOICES,
                 "Uppgifter som behövs för beslutet ingår alltid.",
                 required=False,
-                choices=free,
+                choices=optional_pages,
             ),
             Field(
                 "categories",
@@ -94,9 +94,9 @@ def about_parts(form: TailoredForm) -> Section:
             Field(
                 "reports",
                 "Rapporteringsintervall",
-                Sort.CHOICE,
+                FieldType.CHOICE,
                 "Rapportdatumen förifylls i överenskommelsen.",
-                choices={str(one): words for one, words in RHYTHM_WORDS.items()},
+                choices={str(rhythm): label for rhythm, label in RHYTHM_WORDS.items()},
             ),
             Field(
                 "terms",
@@ -108,153 +108,189 @@ def about_parts(form: TailoredForm) -> Section:
     )
 
 
-def answers_about_parts(form: TailoredForm) -> dict[str, object]:
+def get_overview_answers(form: TailoredForm) -> dict[str, object]:
     """Return a form's current settings as answers to the overview editor."""
-    free = about_parts(form).fields[0].choices or {}
+    optional_pages = build_overview_editor(form).fields[0].choices or {}
     return {
-        "parts": [key for key in free if key not in form.left_out],
+        "parts": [key for key in optional_pages if key not in form.left_out],
         "categories": "\n".join(form.categories or COST_CATEGORIES.values()),
         "reports": str(form.reports),
         "terms": form.terms or agreement_domain.USUAL_TERMS,
     }
 
 
-def with_parts(form: TailoredForm, answers: Answers) -> TailoredForm:
+def apply_overview_answers(form: TailoredForm, answers: Answers) -> TailoredForm:
     """Return the form updated with the overview editor's answers."""
-    free = about_parts(form).fields[0].choices or {}
-    lines = (_unlisted(line.strip()) for line in (answers.get("categories") or "").splitlines())
-    first: dict[str, str] = {}  # "Tolk" and "tolk" are one kind
-    categories = tuple(dict.fromkeys(first.setdefault(one.casefold(), one) for one in lines if one))
+    optional_pages = build_overview_editor(form).fields[0].choices or {}
+    lines = (_strip_bullet(line.strip()) for line in (answers.get("categories") or "").splitlines())
+    first_spelling: dict[str, str] = {}  # "Tolk" and "tolk" are one kind
+    categories = tuple(
+        dict.fromkeys(
+            first_spelling.setdefault(category.casefold(), category)
+            for category in lines
+            if category
+        )
+    )
     terms = answers.get("terms") or ""
     return replace(
         form,
-        left_out=frozenset(free) - set(answers.get("parts") or ()),
+        left_out=frozenset(optional_pages) - set(answers.get("parts") or ()),
         categories=() if categories == tuple(COST_CATEGORIES.values()) else categories,
         terms="" if terms == agreement_domain.USUAL_TERMS else terms,
         reports=Rhythm(answers.get("reports") or Rhythm.HALF_YEAR),
     )
 
 
-def usual(page: Section, question: Field) -> Ask:
+def get_default_requirement(page: Section, question: Field) -> Ask:
     """Return whether the full form has a question as required or optional."""
-    rows = question.sort is Sort.ROWS and page.key != BUDGET
-    required = question.at_least > 0 if rows else question.required
+    is_table = question.sort is FieldType.ROWS and page.key != BUDGET
+    required = question.at_least > 0 if is_table else question.required
     return Ask.REQUIRED if required else Ask.OPTIONAL
 
 
-def _free(form: TailoredForm, page: Section) -> Iterator[Field]:
-    fixed = tailoring.always_asked(form.start)
-    return (one for one in page.fields if (page.key, one.name) not in fixed)
+def _iter_adjustable_questions(form: TailoredForm, page: Section) -> Iterator[Field]:
+    mandatory = tailoring.get_mandatory_questions(form.start)
+    return (question for question in page.fields if (page.key, question.name) not in mandatory)
 
 
-def fixed_questions(form: TailoredForm, page: Section) -> list[str]:
+def list_mandatory_labels(form: TailoredForm, page: Section) -> list[str]:
     """List the labels of a page's questions that are always asked."""
-    return [one.label for one in page.fields if one not in _free(form, page)]
-
-
-def about_part(form: TailoredForm, page: Section) -> Section:
-    """Build the editor page for one form page's questions."""
-    asks = [
-        Field(f"{_ASK}{one.name}", one.label, Sort.CHOICE, choices=_choices(page, one))
-        for one in _free(form, page)
+    return [
+        question.label
+        for question in page.fields
+        if question not in _iter_adjustable_questions(form, page)
     ]
-    own = () if page.key == BUDGET else (_own_rows(page),)  # the budget is its tables alone
+
+
+def build_part_editor(form: TailoredForm, page: Section) -> Section:
+    """Build the editor page for one form page's questions."""
+    requirement_fields = [
+        Field(
+            f"{_ASK}{question.name}",
+            question.label,
+            FieldType.CHOICE,
+            choices=_build_requirement_choices(page, question),
+        )
+        for question in _iter_adjustable_questions(form, page)
+    ]
+    custom_fields = (
+        () if page.key == BUDGET else (_build_custom_questions_field(page),)
+    )  # the budget is its tables alone
     key = f"{_ASK}{page.key}" if page.key == BUDGET else page.key  # or it is read as a budget
-    return replace(page, key=key, fields=(*asks, *own))
+    return replace(page, key=key, fields=(*requirement_fields, *custom_fields))
 
 
-def _choices(page: Section, question: Field) -> Mapping[str, str]:
+def _build_requirement_choices(page: Section, question: Field) -> Mapping[str, str]:
     # The tables of the budget have to agree with each other: one is there, or it is not.
-    asks = {usual(page, question), Ask.OFF} if page.key == BUDGET else set(Ask)
-    return {str(ask): words for ask, words in ASK_WORDS.items() if ask in asks}
+    allowed = {get_default_requirement(page, question), Ask.OFF} if page.key == BUDGET else set(Ask)
+    return {
+        str(requirement): label
+        for requirement, label in ASK_WORDS.items()
+        if requirement in allowed
+    }
 
 
-def _own_rows(page: Section) -> Field:
+def _build_custom_questions_field(page: Section) -> Field:
     is_file = page.key == tailoring.FILES
     columns = [
-        Field("label", "Bilaga" if is_file else "Fråga", Sort.LINE, limit=200),
-        Field("help", "Hjälptext", Sort.LINE, required=False, limit=300),
+        Field("label", "Bilaga" if is_file else "Fråga", FieldType.LINE, limit=200),
+        Field("help", "Hjälptext", FieldType.LINE, required=False, limit=300),
         Field(
             "required",
             "Obligatorisk bilaga" if is_file else "Obligatorisk fråga",
-            Sort.YES_NO,
+            FieldType.YES_NO,
         ),
     ]
     if not is_file:
-        kinds = {str(sort): words for sort, words in SORT_WORDS.items()}
+        type_choices = {str(sort): type_label for sort, type_label in SORT_WORDS.items()}
         choices = Field(
             "choices", "Alternativ", help="Vid val: ett på varje rad.", required=False, limit=2_000
         )
-        columns[1:1] = [Field("sort", "Svarstyp", Sort.CHOICE, choices=kinds), choices]
+        columns[1:1] = [Field("sort", "Svarstyp", FieldType.CHOICE, choices=type_choices), choices]
     label = "Begärda bilagor" if is_file else "Egna frågor"
-    word = "bilaga" if is_file else "fråga"
-    return Field(_OWN, label, Sort.ROWS, required=False, fields=tuple(columns), row_word=word)
+    row_word = "bilaga" if is_file else "fråga"
+    return Field(
+        _OWN, label, FieldType.ROWS, required=False, fields=tuple(columns), row_word=row_word
+    )
 
 
-def answers_about_part(form: TailoredForm, page: Section) -> dict[str, object]:
+def get_part_answers(form: TailoredForm, page: Section) -> dict[str, object]:
     """Return a page's current settings as answers to its editor."""
-    asks = {
-        f"{_ASK}{one.name}": str(form.ask(page.key, one.name) or usual(page, one))
-        for one in _free(form, page)
+    requirements = {
+        f"{_ASK}{question.name}": str(
+            form.get_requirement(page.key, question.name) or get_default_requirement(page, question)
+        )
+        for question in _iter_adjustable_questions(form, page)
     }
-    return asks | {_OWN: [_row(one) for one in form.own_of(page.key)]}
+    return requirements | {
+        _OWN: [_question_to_row(question) for question in form.list_custom_questions(page.key)]
+    }
 
 
-def _row(one: OwnQuestion) -> dict[str, str]:
+def _question_to_row(question: CustomQuestion) -> dict[str, str]:
     return {
-        "label": one.label,
-        "sort": str(one.sort),
-        "choices": "\n".join(one.choices),
-        "help": one.help,
-        "required": "yes" if one.required else "no",
+        "label": question.label,
+        "sort": str(question.sort),
+        "choices": "\n".join(question.choices),
+        "help": question.help,
+        "required": "yes" if question.required else "no",
     }
 
 
-def with_part(form: TailoredForm, page: Section, answers: Answers) -> TailoredForm:
+def apply_part_answers(form: TailoredForm, page: Section, answers: Answers) -> TailoredForm:
     """Return the form updated with the answers to one page's editor.
 
     Raises:
         DomainError: on ``own``, when a question of the association's own cannot be asked.
     """
-    asks: dict[Place, Ask] = {place: ask for place, ask in form.asks if place[0] != page.key}
-    for one in _free(form, page):
-        ask = Ask(answers.get(f"{_ASK}{one.name}") or usual(page, one))
-        if ask is not usual(page, one):
-            asks[page.key, one.name] = ask
-    own = [_question(row) for row in answers.get(_OWN) or ()]
-    _refuse_twice([*(one.label for one in page.fields), *(one.label for one in own)])
-    others = (pair for pair in form.own if pair[0] != page.key)
+    requirements: dict[Place, Ask] = {
+        place: requirement for place, requirement in form.asks if place[0] != page.key
+    }
+    for question in _iter_adjustable_questions(form, page):
+        requirement = Ask(
+            answers.get(f"{_ASK}{question.name}") or get_default_requirement(page, question)
+        )
+        if requirement is not get_default_requirement(page, question):
+            requirements[page.key, question.name] = requirement
+    custom_questions = [_parse_custom_question(row) for row in answers.get(_OWN) or ()]
+    _require_unique_labels(
+        [
+            *(question.label for question in page.fields),
+            *(question.label for question in custom_questions),
+        ]
+    )
+    other_pages_questions = (pair for pair in form.own if pair[0] != page.key)
     return replace(
         form,
-        asks=frozenset(asks.items()),
-        own=(*others, *((page.key, one) for one in own)),
+        asks=frozenset(requirements.items()),
+        own=(*other_pages_questions, *((page.key, question) for question in custom_questions)),
     )
 
 
-def _question(row: Answers) -> OwnQuestion:
+def _parse_custom_question(row: Answers) -> CustomQuestion:
     label = row.get("label") or ""
     if not label:
         raise DomainError("call_form.no_question", field=_OWN)
-    sort = Sort(row.get("sort") or Sort.LINE)
-    lines = (_unlisted(line.strip()) for line in (row.get("choices") or "").splitlines())
+    sort = FieldType(row.get("sort") or FieldType.LINE)
+    lines = (_strip_bullet(line.strip()) for line in (row.get("choices") or "").splitlines())
     choices = tuple(dict.fromkeys(line for line in lines if line))
-    if sort not in {Sort.CHOICE, Sort.CHOICES}:
+    if sort not in {FieldType.CHOICE, FieldType.CHOICES}:
         choices = ()
     elif len(choices) < 2:  # noqa: PLR2004 -- one is no choice
         raise DomainError("call_form.too_few_choices", field=_OWN, question=label)
-    return OwnQuestion(label, sort, row.get("required") != "no", row.get("help") or "", choices)
+    return CustomQuestion(label, sort, row.get("required") != "no", row.get("help") or "", choices)
 
 
-def _refuse_twice(labels: Sequence[str]) -> None:
+def _require_unique_labels(labels: Sequence[str]) -> None:
     """Refuse duplicate labels: a filled-in Word form could not tell them apart."""
-    seen: set[str] = set()
+    seen_labels: set[str] = set()
     for label in labels:
-        if label.casefold() in seen:
+        if label.casefold() in seen_labels:
             raise DomainError("call_form.twice", field=_OWN, question=label)
-        seen.add(label.casefold())
+        seen_labels.add(label.casefold())
 
 
-def _unlisted(line: str) -> str:
+def _strip_bullet(line: str) -> str:
     """Return a line of a pasted list without its bullet."""
     bullet = BULLET.match(line)
     return line[bullet.end() :] if bullet else line

@@ -12,7 +12,7 @@ from itertools import accumulate
 from typing import Any
 
 from app.funding.applications.domain import INHERITING, answers, budget, refusals, tailoring
-from app.funding.applications.domain.form import BUDGET, Answers, Content, Field, Section, Sort
+from app.funding.applications.domain.form import BUDGET, Answers, Content, Field, FieldType, Section
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text import cleaning, parsing, unread
@@ -59,7 +59,7 @@ class Unread:
 Block = str | Table | Notice | Unread
 """A paragraph, a table as the texts of its cells, or a notice about them or about the file."""
 
-_AMOUNT = Field("ore", "Belopp i kronor", Sort.WHOLE)
+_AMOUNT = Field("ore", "Belopp i kronor", FieldType.WHOLE)
 _KEYS = {"period", "year", "financier"}  # rows are put together by these: half of one is another
 _BUDGET_HELP = {
     "costs": "En rad för varje kostnad och år eller fas. Summor räknas ut när blanketten läses in.",
@@ -68,53 +68,59 @@ _BUDGET_HELP = {
 }
 
 
-def printed(form: tailoring.TailoredForm, places: Sequence[str]) -> tuple[Section, ...]:
+def list_printed_pages(form: tailoring.TailoredForm, places: Sequence[str]) -> tuple[Section, ...]:
     """List the pages with all choices and columns spelt out; ``places`` are kommuner."""
     return tuple(
-        replace(page, fields=tuple(_printed(page, one, places) for one in page.fields))
-        for page in tailoring.sections(form)
+        replace(
+            page, fields=tuple(_expand_question(page, question, places) for question in page.fields)
+        )
+        for page in tailoring.list_sections(form)
     )
 
 
-def _printed(page: Section, question: Field, places: Sequence[str]) -> Field:
+def _expand_question(page: Section, question: Field, places: Sequence[str]) -> Field:
     if page.key == BUDGET:
-        return replace(question, fields=_columns(question), help=_BUDGET_HELP[question.name])
-    if question.sort is Sort.YES_NO:
+        return replace(
+            question, fields=_get_budget_columns(question), help=_BUDGET_HELP[question.name]
+        )
+    if question.sort is FieldType.YES_NO:
         return replace(question, choices=answers.YES_NO_WORDS)
-    if question.sort is Sort.MUNICIPALITIES and places:
-        return replace(question, sort=Sort.CHOICES, choices={name: name for name in places})
+    if question.sort is FieldType.MUNICIPALITIES and places:
+        return replace(question, sort=FieldType.CHOICES, choices={name: name for name in places})
     if question.name == "kind":
         kinds = (question.choices or {}).items()
-        return replace(question, choices={key: one for key, one in kinds if key not in INHERITING})
+        return replace(
+            question, choices={key: label for key, label in kinds if key not in INHERITING}
+        )
     return question
 
 
-def _columns(table: Field) -> tuple[Field, ...]:
+def _get_budget_columns(table: Field) -> tuple[Field, ...]:
     return {
         "costs": (
-            Field("category", "Slag", Sort.CHOICE, choices=table.choices),
+            Field("category", "Slag", FieldType.CHOICE, choices=table.choices),
             Field(
                 "text",
                 "Vad kostnaden är",
-                Sort.LINE,
+                FieldType.LINE,
                 required=False,
                 limit=answers.COST_TEXT.limit,
             ),
-            Field("financier", "Betalas av", Sort.LINE, required=False),
-            Field("period", "År eller fas", Sort.LINE),
+            Field("financier", "Betalas av", FieldType.LINE, required=False),
+            Field("period", "År eller fas", FieldType.LINE),
             _AMOUNT,
         ),
         "financing": (
             answers.FINANCIER,
-            Field("form", "Form", Sort.CHOICE, choices=budget.FINANCING_FORMS),
+            Field("form", "Form", FieldType.CHOICE, choices=budget.FINANCING_FORMS),
             _AMOUNT,
         ),
-        "applied": (Field("year", "År", Sort.LINE), _AMOUNT),
+        "applied": (Field("year", "År", FieldType.LINE), _AMOUNT),
     }[table.name]
 
 
 @dataclass(frozen=True, slots=True)
-class Left:
+class ImportNote:
     """Something that was skipped or guessed in an import: its page, where, and why."""
 
     key: str
@@ -123,16 +129,16 @@ class Left:
 
 
 @dataclass(slots=True)
-class Brought:
+class FormImport:
     """The complete answers of each page that the file answers, and notes on the rest."""
 
     content: dict[str, dict[str, Any]] = field(default_factory=dict)
-    left: list[Left] = field(default_factory=list)
+    left: list[ImportNote] = field(default_factory=list)
 
 
-def bring_in(
+def parse_filled_form(
     pages: Sequence[Section], filled: Iterable[Block], *, blank: Iterable[Block], before: Content
-) -> Brought:
+) -> FormImport:
     """Parse a filled-in form, and overlay its answers on those in ``before``.
 
     ``blank`` is the empty form: text that it also has was not written by the applicant.
@@ -140,29 +146,39 @@ def bring_in(
     Raises:
         DomainError: on ``file``: ``paper.not_the_form``, ``paper.empty``.
     """
-    found = Brought()
-    parts = {_plain(page.title): _Part(page, found.left) for page in pages}
+    form_import = FormImport()
+    readers = {_normalise(page.title): _PageReader(page, form_import.left) for page in pages}
     blank = list(blank)
-    ours = {"", *parts, *map(_plain, [*_iter_lines(blank), *_FORMER_HELP])}
-    part = None
-    for block in (b for b in filled if not (isinstance(b, Notice | Unread) and b in blank)):
-        part = parts.get(_plain(block), part) if isinstance(block, str) else part
+    template_lines = {"", *readers, *map(_normalise, [*_iter_lines(blank), *_FORMER_HELP])}
+    current_reader = None
+    for block in (
+        candidate
+        for candidate in filled
+        if not (isinstance(candidate, Notice | Unread) and candidate in blank)
+    ):
+        current_reader = (
+            readers.get(_normalise(block), current_reader)
+            if isinstance(block, str)
+            else current_reader
+        )
         if isinstance(block, Unread):
-            found.left.append(Left(pages[0].key, unread.HEADING, block.text))
+            form_import.left.append(ImportNote(pages[0].key, unread.HEADING, block.text))
         elif isinstance(block, Notice):
-            (part or next(iter(parts.values()))).leave(_quoted(block.text), block.why)
-        elif part and not isinstance(block, str):
-            part.read(block, ours)
-        elif text := _find_own_text(_iter_lines([block]), ours):
-            (part or next(iter(parts.values()))).leave(text, "Texten står utanför svarsrutorna.")
-    if not any(one.recognised for one in parts.values()):
+            (current_reader or next(iter(readers.values()))).add_note(_quote(block.text), block.why)
+        elif current_reader and not isinstance(block, str):
+            current_reader.read_table(block, template_lines)
+        elif text := _quote_applicant_text(_iter_lines([block]), template_lines):
+            (current_reader or next(iter(readers.values()))).add_note(
+                text, "Texten står utanför svarsrutorna."
+            )
+    if not any(reader.recognised for reader in readers.values()):
         raise DomainError("paper.not_the_form", field="file")
-    for one in parts.values():
-        if answers := one.laid_over(before.get(one.page.key, {})):
-            found.content[one.page.key] = answers
-    if not found.content and not found.left:
+    for reader in readers.values():
+        if answers := reader.overlay_on(before.get(reader.page.key, {})):
+            form_import.content[reader.page.key] = answers
+    if not form_import.content and not form_import.left:
         raise DomainError("paper.empty", field="file")
-    return found
+    return form_import
 
 
 def _iter_lines(blocks: Iterable[Block]) -> Iterator[str]:
@@ -173,148 +189,189 @@ def _iter_lines(blocks: Iterable[Block]) -> Iterator[str]:
             yield from (line for row in block for cell in row for line in cell.splitlines())
 
 
-def _find_own_text(lines: Iterable[str], ours: Collection[str]) -> str:
+def _quote_applicant_text(lines: Iterable[str], template_lines: Collection[str]) -> str:
     """Quote the lines that the blank form does not have; empty if there are none."""
-    text = " ".join(line for line in lines if _plain(line) not in ours)
-    return _quoted(text) if text else ""
+    text = " ".join(line for line in lines if _normalise(line) not in template_lines)
+    return _quote(text) if text else ""
 
 
 @dataclass(slots=True)
-class _Part:
+class _PageReader:
     """Collects the answers of one form page while the file is read."""
 
     page: Section
-    left: list[Left]
+    left: list[ImportNote]
     given: dict[str, Any] = field(default_factory=dict)
     recognised: bool = False
 
-    def leave(self, where: str, why: str) -> None:
-        self.left.append(Left(self.page.key, f"{self.page.title}: {where}", why))
+    def add_note(self, where: str, why: str) -> None:
+        self.left.append(ImportNote(self.page.key, f"{self.page.title}: {where}", why))
 
-    def read(self, table: Table, ours: Collection[str]) -> None:
+    def read_table(self, table: Table, template_lines: Collection[str]) -> None:
         """Read the answers in one table: rows under headings, or question and answer pairs."""
-        heads = [_label(cell) for cell in table[0]]
+        headings = [_normalise_label(cell) for cell in table[0]]
         for question in self.page.fields:
-            if heads == [_label(column.label) for column in question.fields]:
-                self._rows(question, table[1:])
+            if headings == [_normalise_label(column.label) for column in question.fields]:
+                self._read_rows(question, table[1:])
                 return
-        if len(heads) == 1:  # the question above its answer
+        if len(headings) == 1:  # the question above its answer
             table = [[cell for row in table for cell in row]]
         for label, *cells in table:
-            self._answer(label, "\n".join(cells).strip(), ours)
+            self._read_answer(label, "\n".join(cells).strip(), template_lines)
 
-    def _answer(self, label: str, text: str, ours: Collection[str]) -> None:
-        asked = {_label(one.label): one for one in self.page.fields if not one.fields}
-        question = asked.get(_label(label))
+    def _read_answer(self, label: str, text: str, template_lines: Collection[str]) -> None:
+        question_by_label = {
+            _normalise_label(candidate.label): candidate
+            for candidate in self.page.fields
+            if not candidate.fields
+        }
+        question = question_by_label.get(_normalise_label(label))
         self.recognised |= question is not None
-        marked = _marked(text, question.choices if question else None)
+        marked = _list_marked_lines(text, question.choices if question else None)
         if question or not marked:
             lines = label.strip().splitlines()[1 if question else 0 :]
-            if own := _find_own_text(lines, ours):
-                self.leave(own, "Texten står i frågans ruta, inte i svarsrutan.")
+            if applicant_text := _quote_applicant_text(lines, template_lines):
+                self.add_note(applicant_text, "Texten står i frågans ruta, inte i svarsrutan.")
         if question and question.choices:
             unticked = [line for line in text.splitlines() if line not in marked]
-            known = {*ours, *(_plain(f"{_BOX} {words}") for words in question.choices.values())}
-            if own := _find_own_text(unticked, known):
-                self.leave(question.label, f"{own} är inte ikryssat, och är inte med.")
+            expected_lines = {
+                *template_lines,
+                *(
+                    _normalise(f"{_BOX} {choice_label}")
+                    for choice_label in question.choices.values()
+                ),
+            }
+            if applicant_text := _quote_applicant_text(unticked, expected_lines):
+                self.add_note(
+                    question.label, f"{applicant_text} är inte ikryssat, och är inte med."
+                )
         if not marked:
             return
         if question is None:
-            self.leave(_quoted(label), "Frågan eller tabellen finns inte i den här ansökan.")
+            self.add_note(_quote(label), "Frågan eller tabellen finns inte i den här ansökan.")
         elif question.name in self.given:
-            self.leave(question.label, "Frågan är besvarad två gånger. Det första svaret är med.")
+            self.add_note(
+                question.label, "Frågan är besvarad två gånger. Det första svaret är med."
+            )
         else:
-            self.given |= self._value(question, text, question.label)
+            self.given |= self._parse_value(question, text, question.label)
 
-    def _rows(self, question: Field, rows: Table) -> None:
+    def _read_rows(self, question: Field, rows: Table) -> None:
         self.recognised = True
         for number, cells in enumerate(rows, start=1):
             where = f"{question.label}, rad {number}"
-            if self.page.key == BUDGET and _SUM.match(_plain(" ".join(cells))):
-                called = f"{_quoted(next(filter(str.strip, cells)))} ({_first_line(cells[-1])})"
+            if self.page.key == BUDGET and _SUM.match(_normalise(" ".join(cells))):
+                row_description = (
+                    f"{_quote(next(filter(str.strip, cells)))} ({_first_line(cells[-1])})"
+                )
                 if not re.search(r"\d", cells[-1]):
                     continue
-                if _is_sum(cells[-1], self.given.get(question.name, [])):
-                    self.leave(where, f"{called} är en summa av raderna ovanför, och är inte med.")
+                if _is_subtotal(cells[-1], self.given.get(question.name, [])):
+                    self.add_note(
+                        where, f"{row_description} är en summa av raderna ovanför, och är inte med."
+                    )
                     continue
-                where = f"{where}, {called}"
-            if "".join(cells).strip() and (row := self._row(question.fields, cells, where)):
+                where = f"{where}, {row_description}"
+            if "".join(cells).strip() and (row := self._parse_row(question.fields, cells, where)):
                 self.given.setdefault(question.name, []).append(row)
 
-    def _row(self, columns: Sequence[Field], cells: Sequence[str], where: str) -> dict[str, Any]:
-        is_money = self.page.key == BUDGET
+    def _parse_row(
+        self, columns: Sequence[Field], cells: Sequence[str], where: str
+    ) -> dict[str, Any]:
+        is_budget = self.page.key == BUDGET
         if len(cells) != len(columns):
-            self.leave(where, "Raden har fler eller färre rutor än tabellen har kolumner.")
+            self.add_note(where, "Raden har fler eller färre rutor än tabellen har kolumner.")
             return {}
         row: dict[str, Any] = {}
         for column, cell in zip(columns, cells, strict=True):
-            row |= self._value(column, cell.strip(), f"{where}, {column.label}")
-        if is_money and columns[0].name == "category" and row.keys() >= {"period", "ore"}:
+            row |= self._parse_value(column, cell.strip(), f"{where}, {column.label}")
+        if is_budget and columns[0].name == "category" and row.keys() >= {"period", "ore"}:
             row = self._with_category(row, columns[0].choices or {}, cells[0].strip(), where)
-        lacking = [f"”{one.label}”" for one in columns if one.required and one.name not in row]
-        if is_money and lacking:  # a budget keeps no half rows
+        missing_labels = [
+            f"”{candidate.label}”"
+            for candidate in columns
+            if candidate.required and candidate.name not in row
+        ]
+        if is_budget and missing_labels:  # a budget keeps no half rows
             amount = f" Beloppet är {format_kronor(row['ore'])}." if "ore" in row else ""
-            self.leave(
-                where, f"Raden är inte med, eftersom {' och '.join(lacking)} saknas.{amount}"
+            self.add_note(
+                where, f"Raden är inte med, eftersom {' och '.join(missing_labels)} saknas.{amount}"
             )
             return {}
         return row
 
     def _with_category(
-        self, row: dict[str, Any], kinds: Mapping[str, str], typed: str, where: str
+        self, row: dict[str, Any], categories: Mapping[str, str], category_text: str, where: str
     ) -> dict[str, Any]:
         """Give a cost a category so its amount is kept: the row above's, or the last one."""
         if "category" in row:
             return row
-        above = self.given.get("costs")
-        kind = above[-1]["category"] if above and not typed else list(kinds)[-1]
-        self.leave(where, f"Raden är med, som ”{kinds[kind]}”. Ändra slaget om det är fel.")
-        return {"text": _one_line(typed), **row, "category": kind}
+        earlier_costs = self.given.get("costs")
+        category = (
+            earlier_costs[-1]["category"]
+            if earlier_costs and not category_text
+            else list(categories)[-1]
+        )
+        self.add_note(
+            where, f"Raden är med, som ”{categories[category]}”. Ändra slaget om det är fel."
+        )
+        return {"text": _join_lines(category_text), **row, "category": category}
 
-    def _value(self, question: Field, text: str, where: str) -> dict[str, Any]:
+    def _parse_value(self, question: Field, text: str, where: str) -> dict[str, Any]:
         """Parse a cell into ``{name: value}``; empty if it is blank or invalid."""
-        is_words = question.sort in {Sort.TEXT, Sort.LINE} and question.name not in _KEYS
+        is_text = question.sort in {FieldType.TEXT, FieldType.LINE} and question.name not in _KEYS
         if (
-            is_words
-            and len(whole := cleaning.clean_text(_READERS.get(question.sort, _one_line)(text)))
+            is_text
+            and len(
+                full_text := cleaning.clean_text(_READERS.get(question.sort, _join_lines)(text))
+            )
             > question.limit
         ):
-            text = _shortened(whole, question.limit)
-            told = f"Svaret är {len(whole)} tecken och får vara högst {question.limit}."
-            self.leave(where, f"{told} Början är med. Korta svaret, och ta bort {answers.CUT}.")
+            text = _truncate(full_text, question.limit)
+            length_note = f"Svaret är {len(full_text)} tecken och får vara högst {question.limit}."
+            self.add_note(
+                where,
+                (
+                    f"{length_note} Början är med. Korta svaret, och ta bort "
+                    f"{answers.TRUNCATION_MARK}."
+                ),
+            )
         try:
-            value = _read(question, text) if _plain(text).strip("-–—") else None
+            value = _parse_answer(question, text) if _normalise(text).strip("-–—") else None
         except parsing.ParseError as error:
-            self.leave(where, str(error))
+            self.add_note(where, str(error))
             return {}
         if question.choices and value:
-            for typed, key in _list_guesses(question.choices, text):
-                guess = f"{_quoted(typed)} har lästs som ”{question.choices[key]}”."
-                self.leave(where, f"{guess} Ändra svaret om det är fel.")
+            for entered, key in _list_guesses(question.choices, text):
+                guess = f"{_quote(entered)} har lästs som ”{question.choices[key]}”."
+                self.add_note(where, f"{guess} Ändra svaret om det är fel.")
         return {} if value is None else {question.name: value}
 
-    def laid_over(self, before: Answers) -> dict[str, Any] | None:
+    def overlay_on(self, before: Answers) -> dict[str, Any] | None:
         """Overlay the parsed answers on the earlier ones, dropping any that cause errors."""
         if not self.given:
             return None
-        given = self.given | (_costs(self.given["costs"]) if "costs" in self.given else {})
-        kept, faults = answers.read_answers(
-            self.page, {**before, **given}, answers.numbers_in(before)
+        parsed = self.given | (_pivot_costs(self.given["costs"]) if "costs" in self.given else {})
+        merged, errors = answers.parse_answers(
+            self.page, {**before, **parsed}, answers.list_personal_numbers(before)
         )
-        if not faults:
-            return kept
-        name = "costs" if faults[0].path[0] == "periods" else str(faults[0].path[0])
+        if not errors:
+            return merged
+        name = "costs" if errors[0].path[0] == "periods" else str(errors[0].path[0])
         if name not in self.given:
-            self.leave(
-                "hela delen", f"Svaren går inte ihop med det som redan står. {faults[0].text}"
+            self.add_note(
+                "hela delen", f"Svaren går inte ihop med det som redan står. {errors[0].text}"
             )
             return None
-        self.leave(next(one.label for one in self.page.fields if one.name == name), faults[0].text)
+        self.add_note(
+            next(question.label for question in self.page.fields if question.name == name),
+            errors[0].text,
+        )
         del self.given[name]
-        return self.laid_over(before)
+        return self.overlay_on(before)
 
 
-def _is_sum(amount: str, above: Sequence[Answers]) -> bool:
+def _is_subtotal(amount: str, above: Sequence[Answers]) -> bool:
     """Say whether an amount is the sum of the nearest rows, or of one period, kind or payer."""
     try:
         ore = parsing.parse_ore(amount)
@@ -326,12 +383,16 @@ def _is_sum(amount: str, above: Sequence[Answers]) -> bool:
     return ore in {0, *accumulate(row["ore"] for row in reversed(above)), *groups.values()}
 
 
-def _costs(rows: Sequence[Answers]) -> dict[str, Any]:
+def _pivot_costs(rows: Sequence[Answers]) -> dict[str, Any]:
     """Pivot rows of one amount each into budget costs with a column per period."""
     costs: dict[tuple[str, str, str], dict[str, int]] = {}
     for row in rows:
-        what = (row["category"], row.get("text", ""), budget.payer_of(row.get("financier", "")))
-        amounts = costs.setdefault(what, {})
+        cost_key = (
+            row["category"],
+            row.get("text", ""),
+            budget.parse_financier(row.get("financier", "")),
+        )
+        amounts = costs.setdefault(cost_key, {})
         amounts[row["period"]] = amounts.get(row["period"], 0) + row["ore"]
     return {
         "periods": list(dict.fromkeys(row["period"] for row in rows)),
@@ -342,43 +403,47 @@ def _costs(rows: Sequence[Answers]) -> dict[str, Any]:
     }
 
 
-def _shortened(text: str, limit: int) -> str:
+def _truncate(text: str, limit: int) -> str:
     """Cut text between words to the limit, and mark it so it cannot be submitted as is."""
-    fits = text[: limit - len(answers.CUT) - 1]
-    return f"{fits.rpartition(' ')[0].rstrip() or fits} {answers.CUT}"
+    prefix = text[: limit - len(answers.TRUNCATION_MARK) - 1]
+    return f"{prefix.rpartition(' ')[0].rstrip() or prefix} {answers.TRUNCATION_MARK}"
 
 
-def _one_line(text: str) -> str:
-    return ", ".join(filter(None, (" ".join(one.split()).rstrip(",") for one in text.splitlines())))
+def _join_lines(text: str) -> str:
+    return ", ".join(
+        filter(None, (" ".join(line.split()).rstrip(",") for line in text.splitlines()))
+    )
 
 
-_READERS: Mapping[Sort, Callable[[str], Any]] = {
-    Sort.TEXT: str,
-    Sort.DAY: lambda text: parsing.parse_date(text).isoformat(),
-    Sort.WHOLE: parsing.parse_integer,
-    Sort.EURO: parsing.parse_euro,
-    Sort.MUNICIPALITIES: lambda text: re.split(r"[,;\n]| och ", text),
+_READERS: Mapping[FieldType, Callable[[str], Any]] = {
+    FieldType.TEXT: str,
+    FieldType.DAY: lambda text: parsing.parse_date(text).isoformat(),
+    FieldType.WHOLE: parsing.parse_integer,
+    FieldType.EURO: parsing.parse_euro,
+    FieldType.MUNICIPALITIES: lambda text: re.split(r"[,;\n]| och ", text),
 }
 
 
-def _read(question: Field, text: str) -> Any:
+def _parse_answer(question: Field, text: str) -> Any:
     """Parse an answer's text to its stored form; raises ParseError with the cause."""
     if question is _AMOUNT:
         return parsing.parse_ore(text)
     if question.choices:
-        marked = _marked(text, question.choices)
-        named = (key for line in marked for _, key in _listed(question.choices, line))
-        chosen = list(dict.fromkeys(named))
-        if question.sort is Sort.CHOICES:
+        marked = _list_marked_lines(text, question.choices)
+        chosen_keys = (key for line in marked for _, key in _match_choices(question.choices, line))
+        chosen = list(dict.fromkeys(chosen_keys))
+        if question.sort is FieldType.CHOICES:
             return chosen
         if len(chosen) != 1:
-            sentence = "Välj ett av alternativen, och bara ett."
-            raise parsing.ParseError(sentence)
+            message = "Välj ett av alternativen, och bara ett."
+            raise parsing.ParseError(message)
         return chosen[0]
-    faults = refusals.Faults()
-    value = answers.read_value(question, _READERS.get(question.sort, _one_line)(text), (), faults)
-    if faults:
-        raise parsing.ParseError(faults[0].text)
+    errors = refusals.AnswerErrorList()
+    value = answers.parse_answer(
+        question, _READERS.get(question.sort, _join_lines)(text), (), errors
+    )
+    if errors:
+        raise parsing.ParseError(errors[0].text)
     return value
 
 
@@ -386,66 +451,68 @@ _BOX = "☐"
 _CROSS = re.compile(r"[☒☑✓✔✗✘×]|[\[(]x[\])]|^[\s☐]*x\b|\bx\s*$", re.IGNORECASE)
 _LIST = re.compile(r"[,;/+&]| och | samt ")
 _SUM = re.compile(r"(summa|totalt?|s:a)\b")  # only proposes a sum; the amounts decide
-_QUOTED = 60  # characters
+_MAX_QUOTE_LENGTH = 60  # characters
 
 
-def _marked(text: str, choices: Mapping[str, str] | None) -> list[str]:
+def _list_marked_lines(text: str, choices: Mapping[str, str] | None) -> list[str]:
     """Return the lines that are ticked, or written without a box."""
-    untouched = {"", *(_plain(f"{_BOX} {words}") for words in (choices or {}).values())}
-    lines = (line for line in text.splitlines() if _plain(line) not in untouched)
+    untouched = {"", *(_normalise(f"{_BOX} {label}") for label in (choices or {}).values())}
+    lines = (line for line in text.splitlines() if _normalise(line) not in untouched)
     return [line for line in lines if _BOX not in line or _CROSS.search(line)]
 
 
-def _listed(choices: Mapping[str, str], line: str) -> list[tuple[str, str]]:
+def _match_choices(choices: Mapping[str, str], line: str) -> list[tuple[str, str]]:
     """Return (text, key) for the choice on a line, or each one listed: "Norsjö och Malå"."""
     try:
-        return [(line, _choice(choices, line))]
+        return [(line, _match_choice(choices, line))]
     except parsing.ParseError:
         parts = [part for part in _LIST.split(line) if part.strip()]
         if len(parts) <= 1:
             raise
-        return [(part, _choice(choices, part)) for part in parts]
+        return [(part, _match_choice(choices, part)) for part in parts]
 
 
 def _list_guesses(choices: Mapping[str, str], text: str) -> list[tuple[str, str]]:
     """Return (text, key) for the choices that were matched by only part of their label."""
-    chosen = (pair for line in _marked(text, choices) for pair in _listed(choices, line))
-    return [(typed, key) for typed, key in chosen if not _is_exact(typed, choices[key])]
+    chosen = (
+        pair for line in _list_marked_lines(text, choices) for pair in _match_choices(choices, line)
+    )
+    return [(entered, key) for entered, key in chosen if not _is_exact(entered, choices[key])]
 
 
 def _strip_marks(line: str) -> str:
-    return _plain(_CROSS.sub("", line, count=1).replace(_BOX, "")).removeprefix("- ")
+    return _normalise(_CROSS.sub("", line, count=1).replace(_BOX, "")).removeprefix("- ")
 
 
 def _is_exact(line: str, alternative: str) -> bool:
-    return _plain(alternative) in {_strip_marks(line), _plain(line)}
+    return _normalise(alternative) in {_strip_marks(line), _normalise(line)}
 
 
-def _is_short_for(typed: str, alternative: str) -> bool:
+def _is_abbreviation(entered: str, alternative: str) -> bool:
     """Return whether text abbreviates a choice's label.
 
     A word may be cut short. A number must be whole and first: 18 is not "Under 18".
     """
-    if re.search(r"\d", typed):
-        end = r"(?![ ,.]?\d)" if typed[-1].isdecimal() else ""
-        return re.match(re.escape(typed) + end, alternative) is not None
-    return f" {typed}" in f" {alternative}"
+    if re.search(r"\d", entered):
+        end = r"(?![ ,.]?\d)" if entered[-1].isdecimal() else ""
+        return re.match(re.escape(entered) + end, alternative) is not None
+    return f" {entered}" in f" {alternative}"
 
 
-def _choice(choices: Mapping[str, str], line: str) -> str:
+def _match_choice(choices: Mapping[str, str], line: str) -> str:
     """Return the key of the one choice that a line equals or abbreviates."""
-    typed = _strip_marks(line)
-    same = [key for key, words in choices.items() if _is_exact(line, words)]
-    candidates = same or [
-        key for key, words in choices.items() if _is_short_for(typed, _plain(words))
+    entered = _strip_marks(line)
+    exact_keys = [key for key, label in choices.items() if _is_exact(line, label)]
+    candidates = exact_keys or [
+        key for key, label in choices.items() if _is_abbreviation(entered, _normalise(label))
     ]
     if len(candidates) != 1:
-        sentence = f"{_quoted(line)} är inget av alternativen: {'; '.join(choices.values())}."
-        raise parsing.ParseError(sentence)
+        message = f"{_quote(line)} är inget av alternativen: {'; '.join(choices.values())}."
+        raise parsing.ParseError(message)
     return candidates[0]
 
 
-def _plain(text: str) -> str:
+def _normalise(text: str) -> str:
     return " ".join(cleaning.fold_for_search(text).casefold().split())
 
 
@@ -453,13 +520,13 @@ def _first_line(text: str) -> str:
     return text.strip().partition("\n")[0]
 
 
-def _label(cell: str) -> str:
-    label = _plain(_first_line(cell)).replace(OPTIONAL, "")
+def _normalise_label(cell: str) -> str:
+    label = _normalise(_first_line(cell)).replace(OPTIONAL, "")
     return next(
-        (_plain(new) for old, new in _RENAMED_LABELS.items() if _plain(old) == label), label
+        (_normalise(new) for old, new in _RENAMED_LABELS.items() if _normalise(old) == label), label
     )
 
 
-def _quoted(text: str) -> str:
+def _quote(text: str) -> str:
     line = _first_line(text)
-    return f"”{line[:_QUOTED]}{'…' if len(line) > _QUOTED else ''}”"
+    return f"”{line[:_MAX_QUOTE_LENGTH]}{'…' if len(line) > _MAX_QUOTE_LENGTH else ''}”"

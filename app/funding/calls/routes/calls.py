@@ -11,14 +11,19 @@ from app.funding.applications.forms import NamedForm
 from app.funding.applications.models import Application, Call
 from app.funding.applications.policies import APPLY, MANAGE_CALLS, READ_PUBLIC
 from app.funding.applications.queries import calls as call_queries
-from app.funding.applications.routes import application_page, login_link, page_address, pages
-from app.funding.applying.services.submissions import reopen as open_again
+from app.funding.applications.routes import (
+    build_absolute_url,
+    build_application_url,
+    build_invitation_url,
+    pages,
+)
+from app.funding.applying.services.submissions import extend_submission_deadline as open_again
 from app.funding.calls import queries, services
 from app.funding.calls.domain import CALL_WORDS, questions
 from app.funding.calls.forms import CallForm, NewCallForm, ReopenForm
-from app.funding.calls.routes.questions import counted
+from app.funding.calls.routes.questions import describe_form_size
 from app.funding.calls.services import sign_ups
-from app.funding.calls.services.sign_ups import Asker
+from app.funding.calls.services.sign_ups import SignUpRequester
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import audit_log, db
@@ -42,7 +47,7 @@ MARKS = {
 @requires(MANAGE_CALLS)
 def calls() -> ViewResponse:
     """List the calls."""
-    rows = call_queries.calls(db.session(), clock.today())
+    rows = call_queries.list_calls(db.session(), clock.today())
     return render_template("funding/calls/calls.html", rows=rows, words=CALL_WORDS, marks=MARKS)
 
 
@@ -51,13 +56,13 @@ def calls() -> ViewResponse:
 def call(call_id: int) -> ViewResponse:
     """Show one call with its applications and audit log."""
     session = db.session()
-    found = call_queries.call(session, call_id)
+    shown_call = call_queries.get_call(session, call_id)
     return render_template(
         "funding/calls/call.html",
-        **_row(found),
-        applications=queries.applications_in(session, call_id),
-        asks=f"{START_WORDS[found.form.start]}, {counted(found.form)}.",
-        entries=audit_log.list_entries(session, found),
+        **_build_call_row(shown_call),
+        applications=queries.list_call_applications(session, call_id),
+        asks=f"{START_WORDS[shown_call.form.start]}, {describe_form_size(shown_call.form)}.",
+        entries=audit_log.list_entries(session, shown_call),
     )
 
 
@@ -66,24 +71,28 @@ def call(call_id: int) -> ViewResponse:
 def call_new() -> ViewResponse:
     """Create a call."""
     form = NewCallForm(opens_on=clock.today())
-    tailored = [
-        one.call for one in call_queries.calls(db.session(), clock.today()) if one.call.own_form
+    tailored_calls = [
+        row.call
+        for row in call_queries.list_calls(db.session(), clock.today())
+        if row.call.own_form
     ]
-    earlier = {str(one.id): one for one in tailored[:_EARLIER_FORMS]}
+    calls_by_id = {
+        str(tailored_call.id): tailored_call for tailored_call in tailored_calls[:_EARLIER_FORMS]
+    }
     form.start.choices = {
-        **{str(start): words for start, words in START_WORDS.items()},
-        **{key: f"Samma som i {one.title}" for key, one in earlier.items()},
+        **{str(start): label for start, label in START_WORDS.items()},
+        **{key: f"Samma som i {earlier_call.title}" for key, earlier_call in calls_by_id.items()},
     }
     if form.validate_on_submit() and (
-        made := form.run_for_result(
+        new_call := form.run_for_result(
             services.create_call,
             actor=require_actor(),
             facts=form.to_facts(),
-            start=earlier.get(form.start.data) or tailoring.Start(form.start.data),
+            start=calls_by_id.get(form.start.data) or tailoring.Start(form.start.data),
         )
     ):
-        told = "Utlysningen är sparad. Se över frågorna, och publicera den när den är klar."
-        return flash_and_redirect(told, "applications.call", call_id=made.id)
+        message = "Utlysningen är sparad. Se över frågorna, och publicera den när den är klar."
+        return flash_and_redirect(message, "applications.call", call_id=new_call.id)
     return form.render("funding/calls/call_form.html", start_help=questions.START_HELP)
 
 
@@ -91,8 +100,8 @@ def call_new() -> ViewResponse:
 @requires(MANAGE_CALLS)
 def call_edit(call_id: int) -> ViewResponse:
     """Change a call."""
-    found = call_queries.call(db.session(), call_id)
-    form = CallForm(obj=found)
+    edited_call = call_queries.get_call(db.session(), call_id)
+    form = CallForm(obj=edited_call)
     if form.validate_on_submit() and form.run_service(
         services.edit_call,
         actor=require_actor(),
@@ -101,15 +110,15 @@ def call_edit(call_id: int) -> ViewResponse:
         facts=form.to_facts(),
     ):
         return flash_and_redirect("Utlysningen är ändrad.", "applications.call", call_id=call_id)
-    return form.render("funding/calls/call_form.html", call=found)
+    return form.render("funding/calls/call_form.html", call=edited_call)
 
 
 @pages.post(f"{_ONE}/publicera")
 @requires(MANAGE_CALLS)
 def call_publish(call_id: int) -> ViewResponse:
     """Publish a call."""
-    stored = call_queries.call(db.session(), call_id)
-    if stored.published_at is None and VersionForm(version=stored.version_id).is_stale():
+    stored_call = call_queries.get_call(db.session(), call_id)
+    if stored_call.published_at is None and VersionForm(version=stored_call.version_id).is_stale():
         return redirect_to("applications.call", call_id=call_id)
     with db.transaction() as session:
         services.publish_call(session, actor=require_actor(), call_id=call_id)
@@ -131,34 +140,39 @@ def call_unpublish(call_id: int) -> ViewResponse:
 @requires(MANAGE_CALLS)
 def call_invite(call_id: int) -> ViewResponse:
     """Begin an application for a named person, and e-mail them an invitation."""
-    found = call_queries.call(db.session(), call_id)
+    target_call = call_queries.get_call(db.session(), call_id)
     form = NamedForm()
     if form.run_on_submit(
-        services.invite_to_call, call_id=call_id, link_of=login_link, page_of=application_page
+        services.invite_to_call,
+        call_id=call_id,
+        link_of=build_invitation_url,
+        page_of=build_application_url,
     ):
         return flash_and_redirect(form.mailed, "applications.call", call_id=call_id)
-    return form.render("funding/calls/call_invite.html", call=found)
+    return form.render("funding/calls/call_invite.html", call=target_call)
 
 
 @pages.route(f"{_ONE}/oppna/<int:application_id>", methods=GET_POST)
 @requires(MANAGE_CALLS)
 def call_reopen(call_id: int, application_id: int) -> ViewResponse:
     """Allow a draft to be submitted after the call's closing date."""
-    found, draft = _draft(call_id, application_id)
+    target_call, draft = _get_call_draft_or_404(call_id, application_id)
     form = ReopenForm()
-    if form.run_on_submit(open_again, application_id=draft.id, link=application_page(draft.id)):
-        told = "Ansökan är öppnad. De som skriver den får ett e-postmeddelande."
-        return flash_and_redirect(told, "applications.call", call_id=call_id)
-    return form.render("funding/calls/reopen.html", call=found, application=draft)
+    if form.run_on_submit(
+        open_again, application_id=draft.id, link=build_application_url(draft.id)
+    ):
+        message = "Ansökan är öppnad. De som skriver den får ett e-postmeddelande."
+        return flash_and_redirect(message, "applications.call", call_id=call_id)
+    return form.render("funding/calls/reopen.html", call=target_call, application=draft)
 
 
-def _draft(call_id: int, application_id: int) -> tuple[Call, Application]:
+def _get_call_draft_or_404(call_id: int, application_id: int) -> tuple[Call, Application]:
     """Return a call and one of its drafts; 404 for any other application."""
     session = db.session()
-    found = call_queries.call(session, call_id)
-    for application in queries.applications_in(session, call_id):
+    target_call = call_queries.get_call(session, call_id)
+    for application in queries.list_call_applications(session, call_id):
         if application.id == application_id and application.state is ApplicationState.DRAFT:
-            return found, application
+            return target_call, application
     raise NotFound
 
 
@@ -170,28 +184,31 @@ funding = Blueprint("funding", __name__, url_prefix="/sok-medel")
 @requires(READ_PUBLIC)
 def public_calls() -> ViewResponse:
     """Say what the association finances, how to apply, and which calls there are."""
-    rows = [_public_row(call) for call in queries.public_calls(db.session(), clock.today())]
+    rows = [
+        _build_public_call_row(call)
+        for call in queries.list_public_calls(db.session(), clock.today())
+    ]
     return render_template("funding/calls/public_calls.html", rows=rows)
 
 
-def _row(call: Call) -> dict[str, object]:
+def _build_call_row(call: Call) -> dict[str, object]:
     state = call.state_on(clock.today())
     return {"call": call, "state": state, "word": CALL_WORDS[state], "mark": MARKS[state]}
 
 
-def _public_row(call: Call) -> dict[str, object]:
-    return _row(call) | {"call": queries.mask_call(db.session(), call)}
+def _build_public_call_row(call: Call) -> dict[str, object]:
+    return _build_call_row(call) | {"call": queries.mask_call(db.session(), call)}
 
 
 @funding.get("/<int:call_id>")
 @requires(READ_PUBLIC)
 def public_call(call_id: int) -> ViewResponse:
     """Show one call to the public: purpose, criteria, dates and how to apply."""
-    found = queries.public_call(db.session(), call_id)
+    shown_call = queries.get_public_call(db.session(), call_id)
     actor = current_actor()
     may_apply = actor is not None and actor.may(APPLY)
     return render_template(
-        "funding/calls/public_call.html", **_public_row(found), may_apply=may_apply
+        "funding/calls/public_call.html", **_build_public_call_row(shown_call), may_apply=may_apply
     )
 
 
@@ -202,27 +219,27 @@ def apply(call_id: int) -> ViewResponse:
 
     The response is the same whether or not the address has a login.
     """
-    found = queries.public_call(db.session(), call_id)
+    target_call = queries.get_public_call(db.session(), call_id)
     form = NamedForm()
     if form.validate_on_submit():
         try:
-            _ask(call_id, form)
+            _request_sign_up_link(call_id, form)
         except DomainError as error:
             form.add_domain_error(error)
         else:
             return redirect_to("funding.asked", call_id=call_id)
-    return form.render("funding/calls/apply.html", **_public_row(found))
+    return form.render("funding/calls/apply.html", **_build_public_call_row(target_call))
 
 
-def _ask(call_id: int, form: NamedForm) -> None:
+def _request_sign_up_link(call_id: int, form: NamedForm) -> None:
     """Record the sign-up and queue its e-mail."""
     with db.transaction() as session:
-        sign_ups.ask_for_link(
+        sign_ups.request_sign_up_link(
             session,
             call_id=call_id,
-            asker=Asker(*form.who, address=client_network()),
-            link_of=lambda token: page_address("funding.begin", token=token),
-            login_page=page_address("applications.start", utlysning=call_id),
+            asker=SignUpRequester(*form.who, address=client_network()),
+            link_of=lambda token: build_absolute_url("funding.begin", token=token),
+            login_page=build_absolute_url("applications.start", utlysning=call_id),
         )
 
 
@@ -230,8 +247,10 @@ def _ask(call_id: int, form: NamedForm) -> None:
 @requires(READ_PUBLIC)
 def asked(call_id: int) -> ViewResponse:
     """Show that an e-mail with a link is on its way."""
-    found = queries.public_call(db.session(), call_id)
-    return render_template("funding/calls/asked.html", call=queries.mask_call(db.session(), found))
+    target_call = queries.get_public_call(db.session(), call_id)
+    return render_template(
+        "funding/calls/asked.html", call=queries.mask_call(db.session(), target_call)
+    )
 
 
 @funding.get("/borja/<token>")
@@ -239,11 +258,11 @@ def asked(call_id: int) -> ViewResponse:
 def begin(token: str) -> ViewResponse:
     """Show the page to confirm a sign-up; GET keeps the link, as mail scanners open it."""
     try:
-        found = sign_ups.usable_sign_up(db.session(), token)
+        sign_up = sign_ups.get_usable_sign_up(db.session(), token)
     except DomainError as error:
-        return _lapsed(error)
-    call = queries.mask_call(db.session(), found.call)
-    return render_template("funding/calls/begin.html", form=Form(), found=found, call=call)
+        return _render_lapsed_link(error)
+    call = queries.mask_call(db.session(), sign_up.call)
+    return render_template("funding/calls/begin.html", form=Form(), found=sign_up, call=call)
 
 
 @funding.post("/borja/<token>")
@@ -254,15 +273,17 @@ def begin_post(token: str) -> ViewResponse:
         return begin(token)
     try:
         with db.transaction() as session:
-            made, link = sign_ups.use_sign_up(session, token=token, link_of=login_link)
+            application, link = sign_ups.use_sign_up(
+                session, token=token, link_of=build_invitation_url
+            )
     except DomainError as error:
-        return _lapsed(error)
+        return _render_lapsed_link(error)
     if link:
         # The same page as in the e-mail, on the host name that this browser uses.
-        draft = url_for("applications.workspace", application_id=made.id)
-        return redirect(f"{urlsplit(link).path}?next={draft}", 303)  # type: ignore[return-value]
-    return redirect_to("applications.workspace", application_id=made.id)
+        draft_url = url_for("applications.workspace", application_id=application.id)
+        return redirect(f"{urlsplit(link).path}?next={draft_url}", 303)  # type: ignore[return-value]
+    return redirect_to("applications.workspace", application_id=application.id)
 
 
-def _lapsed(error: DomainError) -> ViewResponse:
+def _render_lapsed_link(error: DomainError) -> ViewResponse:
     return render_template("funding/calls/begin_lapsed.html", reason=format_error(error)), 410

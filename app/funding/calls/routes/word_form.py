@@ -6,9 +6,17 @@ from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application, Call
 from app.funding.applications.policies import MANAGE_CALLS, READ_PUBLIC, WRITE_APPLICATION
 from app.funding.applications.queries import calls
-from app.funding.applications.routes import ONE, opened, pages, part_address, see_page, stored, word
+from app.funding.applications.routes import (
+    ONE,
+    build_section_url,
+    download_file_or_404,
+    download_word_file,
+    get_application_or_404,
+    pages,
+    redirect_to_page,
+)
 from app.funding.calls import queries
-from app.funding.calls.documents import blank_context
+from app.funding.calls.documents import build_blank_form_context
 from app.funding.calls.forms import FilledInForm
 from app.funding.calls.routes import questions
 from app.funding.calls.routes.calls import funding
@@ -19,24 +27,24 @@ from app.kernel.http.authz import current_actor, require_actor, requires
 from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
 
 
-def _readable(call_id: int) -> Call:
+def _get_readable_call(call_id: int) -> Call:
     """Return a public call; the office also sees drafts and invitations."""
     actor = current_actor()
-    query = calls.call if actor and actor.may(MANAGE_CALLS) else queries.public_call
-    return query(db.session(), call_id)
+    get_call = calls.get_call if actor and actor.may(MANAGE_CALLS) else queries.get_public_call
+    return get_call(db.session(), call_id)
 
 
 @funding.get("/<int:call_id>/fragor")
 @requires(READ_PUBLIC)
 def public_questions(call_id: int) -> ViewResponse:
     """Show every question of a call, its attachments and its terms."""
-    session, found = db.session(), _readable(call_id)
+    session, call = db.session(), _get_readable_call(call_id)
     return render_template(
         "funding/calls/public_questions.html",
-        call=found,
-        d=blank_context(session, found.form, found),
-        counted=questions.counted(found.form),
-        has_pdf=services.blank_pdf(session, found) is not None,
+        call=call,
+        d=build_blank_form_context(session, call.form, call),
+        counted=questions.describe_form_size(call.form),
+        has_pdf=services.find_blank_pdf(session, call) is not None,
     )
 
 
@@ -44,56 +52,62 @@ def public_questions(call_id: int) -> ViewResponse:
 @requires(READ_PUBLIC)
 def public_blank(call_id: int) -> ViewResponse:
     """Download a call's blank Word form."""
-    found = _readable(call_id)
-    return word(services.blank(db.session(), found.form, found))
+    call = _get_readable_call(call_id)
+    return download_word_file(services.render_blank_form(db.session(), call.form, call))
 
 
 @funding.get("/<int:call_id>/blankett.pdf")
 @requires(READ_PUBLIC)
 def public_blank_pdf(call_id: int) -> ViewResponse:
     """Download a call's blank form as PDF, if one exists for the current questions."""
-    if made := services.blank_pdf(db.session(), _readable(call_id)):
-        return stored(made)
+    if pdf := services.find_blank_pdf(db.session(), _get_readable_call(call_id)):
+        return download_file_or_404(pdf)
     flash("Blanketten finns inte som PDF just nu. Alla frågor står här.", "info")
     return redirect_to("funding.public_questions", call_id=call_id)
 
 
-def _draft(application_id: int) -> Application:
+def _get_new_draft_or_404(application_id: int) -> Application:
     """Return a draft for a new initiative; an extension has its answers already."""
-    found, _ = opened(application_id, WRITE_APPLICATION)
-    if found.state is not ApplicationState.DRAFT or found.extends_id:
+    application, _ = get_application_or_404(application_id, WRITE_APPLICATION)
+    if application.state is not ApplicationState.DRAFT or application.extends_id:
         raise NotFound
-    return found
+    return application
 
 
 @pages.get(f"{ONE}/blankett.docx")
 @requires(WRITE_APPLICATION)
 def blank(application_id: int) -> ViewResponse:
     """Download the blank Word form with the questions that this draft was begun with."""
-    found = _draft(application_id)
-    return word(services.blank(db.session(), found.form, found.call))
+    application = _get_new_draft_or_404(application_id)
+    return download_word_file(
+        services.render_blank_form(db.session(), application.form, application.call)
+    )
 
 
 @pages.route(f"{ONE}/blankett", methods=GET_POST)
 @requires(WRITE_APPLICATION)
 def bring_in(application_id: int) -> ViewResponse:
     """Import a filled-in Word form into a draft, and list what was skipped."""
-    found, form, left = _draft(application_id), FilledInForm(), []
+    application, form, notes = _get_new_draft_or_404(application_id), FilledInForm(), []
     if form.validate_on_submit() and (
-        brought := form.run_for_result(
-            services.bring_in,
+        form_import := form.run_for_result(
+            services.import_filled_form,
             actor=require_actor(),
             application_id=application_id,
             filename=form.file.data.filename or "",
             content=form.file.data.read(),
         )
     ):
-        if not brought.left:
-            told = "Blanketten är inläst. Läs igenom svaren innan ansökan skickas in."
-            return see_page("applications.check", application_id, told)
+        if not form_import.left:
+            message = "Blanketten är inläst. Läs igenom svaren innan ansökan skickas in."
+            return redirect_to_page("applications.check", application_id, message)
         # Shown at once and kept nowhere, since it may quote a personnummer.
-        left = [
-            {"href": part_address(application_id, one.key), "text": one.where, "note": one.why}
-            for one in brought.left
+        notes = [
+            {
+                "href": build_section_url(application_id, note.key),
+                "text": note.where,
+                "note": note.why,
+            }
+            for note in form_import.left
         ]
-    return form.render("funding/calls/bring_in.html", application=found, left=left)
+    return form.render("funding/calls/bring_in.html", application=application, left=notes)

@@ -7,12 +7,12 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.funding.applications import services
-from app.funding.applications.domain.tailoring import Start, ready, stored
+from app.funding.applications.domain.tailoring import Start, build_preset_form, serialize_form
 from app.funding.applications.models import Application, Call
-from app.funding.applications.queries.calls import call as call_by_id
-from app.funding.applications.services import Colleague, note
+from app.funding.applications.queries.calls import get_call as call_by_id
+from app.funding.applications.services import Colleague, record_audit
 from app.funding.applying.services import collaborators, drafts
-from app.funding.payments.domain import refuse_personal_numbers
+from app.funding.payments.domain import require_no_personal_numbers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -46,13 +46,16 @@ def create_call(
     Raises:
         DomainError: on ``title``, ``text`` or ``closes_on``.
     """
-    _check(facts)
-    made = Call(
-        **_values(facts), own_form=stored(start.form if isinstance(start, Call) else ready(start))
+    _validate_facts(facts)
+    call = Call(
+        **_to_column_values(facts),
+        own_form=serialize_form(
+            start.form if isinstance(start, Call) else build_preset_form(start)
+        ),
     )
-    session.add(made)
-    note(session, actor, made, "create_call", f"skrev utlysningen {made.title}")
-    return made
+    session.add(call)
+    record_audit(session, actor, call, "create_call", f"skrev utlysningen {call.title}")
+    return call
 
 
 def edit_call(
@@ -64,45 +67,49 @@ def edit_call(
         EditConflict: when somebody else saved first; carries both texts.
         DomainError: on ``title``, ``text`` or ``closes_on``.
     """
-    _check(facts)
-    found = call_by_id(session, call_id)
-    earlier = editing.save(session, found, _values(facts), version=version, labels=_LABELS)
+    _validate_facts(facts)
+    call = call_by_id(session, call_id)
+    earlier = editing.save(session, call, _to_column_values(facts), version=version, labels=_LABELS)
     if earlier is not None:
-        note(session, actor, found, "edit_call", f"ändrade utlysningen {found.title}", **earlier)
-    return found
+        record_audit(
+            session, actor, call, "edit_call", f"ändrade utlysningen {call.title}", **earlier
+        )
+    return call
 
 
-def _check(facts: CallFacts) -> None:
+def _validate_facts(facts: CallFacts) -> None:
     if not facts.title.strip():
         raise DomainError("application.call_title_missing", field="title")
     if not facts.text.strip():
         raise DomainError("application.call_text_missing", field="text")
     if facts.closes_on is not None and facts.closes_on < facts.opens_on:
         raise DomainError("application.call_closes_before_opening", field="closes_on")
-    refuse_personal_numbers(title=facts.title, text=facts.text, criteria=facts.criteria)
+    require_no_personal_numbers(title=facts.title, text=facts.text, criteria=facts.criteria)
 
 
-def _values(facts: CallFacts) -> dict[str, object]:
+def _to_column_values(facts: CallFacts) -> dict[str, object]:
     return asdict(facts) | {name: getattr(facts, name).strip() for name in _LABELS}
 
 
 def publish_call(session: Session, *, actor: Actor, call_id: int) -> Call:
     """Publish a call; does nothing if it is published already."""
-    found = call_by_id(session, call_id)
-    if found.published_at is None:
-        refuse_personal_numbers(title=found.title, text=found.text, criteria=found.criteria)
-        found.published_at = clock.now()
-        note(session, actor, found, "publish_call", f"publicerade utlysningen {found.title}")
-    return found
+    call = call_by_id(session, call_id)
+    if call.published_at is None:
+        require_no_personal_numbers(title=call.title, text=call.text, criteria=call.criteria)
+        call.published_at = clock.now()
+        record_audit(session, actor, call, "publish_call", f"publicerade utlysningen {call.title}")
+    return call
 
 
 def unpublish_call(session: Session, *, actor: Actor, call_id: int) -> Call:
     """Unpublish a call; applications already begun can still be finished."""
-    found = call_by_id(session, call_id)
-    if found.published_at is not None:
-        found.published_at = None
-        note(session, actor, found, "unpublish_call", f"avpublicerade utlysningen {found.title}")
-    return found
+    call = call_by_id(session, call_id)
+    if call.published_at is not None:
+        call.published_at = None
+        record_audit(
+            session, actor, call, "unpublish_call", f"avpublicerade utlysningen {call.title}"
+        )
+    return call
 
 
 def invite_to_call(
@@ -123,10 +130,14 @@ def invite_to_call(
         DomainError: on ``family_name`` or ``email``; ``application.call_closed`` after the last
             day.
     """
-    found = call_by_id(session, call_id)
-    if found.closes_on is not None and clock.today() > found.closes_on:
+    call = call_by_id(session, call_id)
+    if call.closes_on is not None and clock.today() > call.closes_on:
         raise DomainError("application.call_closed")
-    person = services.let_in(session, actor=actor, colleague=colleague, link_of=link_of)
-    made = drafts.create_draft(session, actor=actor, call_id=found.id, collaborator_id=person.id)
-    collaborators.mail_invited(session, made, person, colleague, page_of(made.id), actor=actor)
-    return made
+    person = services.ensure_applicant_login(
+        session, actor=actor, colleague=colleague, link_of=link_of
+    )
+    draft = drafts.create_draft(session, actor=actor, call_id=call.id, collaborator_id=person.id)
+    collaborators.notify_added_collaborator(
+        session, draft, person, colleague, page_of(draft.id), actor=actor
+    )
+    return draft

@@ -8,8 +8,8 @@ from app.funding.applications.domain import answers, merging, refusals, tailorin
 from app.funding.applications.domain.form import Answers, Section
 from app.funding.applications.domain.tailoring import START_WORDS
 from app.funding.applications.models import Call
-from app.funding.applications.queries.calls import call as call_by_id
-from app.funding.applications.services import note
+from app.funding.applications.queries.calls import get_call as call_by_id
+from app.funding.applications.services import record_audit
 from app.funding.calls.domain import questions
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -17,12 +17,14 @@ from app.kernel.database import editing
 from app.kernel.text.sensitive import scan_data
 
 
-def begin_from(session: Session, *, actor: Actor, call_id: int, start: tailoring.Start) -> Call:
+def reset_form_to_preset(
+    session: Session, *, actor: Actor, call_id: int, start: tailoring.Start
+) -> Call:
     """Replace a call's form with a preset; the audit log keeps the old one."""
-    found = call_by_id(session, call_id)
-    sentence = f"bytte frågorna i utlysningen {found.title} till {START_WORDS[start].lower()}"
-    _keep(session, actor, found, tailoring.ready(start), sentence)
-    return found
+    call = call_by_id(session, call_id)
+    log_text = f"bytte frågorna i utlysningen {call.title} till {START_WORDS[start].lower()}"
+    _store_form(session, actor, call, tailoring.build_preset_form(start), log_text)
+    return call
 
 
 def change_form(
@@ -45,32 +47,40 @@ def change_form(
         DomainError: on ``own``, when a question cannot be asked.
         EditConflict: when somebody else has changed the same since ``version``.
     """
-    found = call_by_id(session, call_id)
-    form = found.form
-    page = questions.about_part(form, part) if part else questions.about_parts(form)
-    theirs = (
-        questions.answers_about_part(form, part) if part else questions.answers_about_parts(form)
+    call = call_by_id(session, call_id)
+    form = call.form
+    page = (
+        questions.build_part_editor(form, part) if part else questions.build_overview_editor(form)
     )
-    kept, faults = answers.read_answers(page, content)
-    if faults:
-        raise refusals.AnswersRefused(faults)
-    if found.version_id != version:
-        merged = merging.merge(page, kept, answers.read_answers(page, theirs)[0], seen)
+    stored_answers = (
+        questions.get_part_answers(form, part) if part else questions.get_overview_answers(form)
+    )
+    new_answers, errors = answers.parse_answers(page, content)
+    if errors:
+        raise refusals.AnswersRefused(errors)
+    if call.version_id != version:
+        merged = merging.merge_answers(
+            page, new_answers, answers.parse_answers(page, stored_answers)[0], seen
+        )
         if merged.disputed:
-            fields = merging.both_texts(page, merged, content, theirs)
-            editing.ensure_current(session, found, version=version, fields=fields)
-        kept = merged.answers
-    changed = questions.with_part(form, part, kept) if part else questions.with_parts(form, kept)
-    if finding := next(scan_data(kept, place="", where=""), None):
+            fields = merging.build_conflict_rows(page, merged, content, stored_answers)
+            editing.ensure_current(session, call, version=version, fields=fields)
+        new_answers = merged.answers
+    new_form = (
+        questions.apply_part_answers(form, part, new_answers)
+        if part
+        else questions.apply_overview_answers(form, new_answers)
+    )
+    if finding := next(scan_data(new_answers, place="", where=""), None):
         raise DomainError("payment.personal_number", number=finding.text)
-    where = f"delen {part.title}" if part else "delar och villkor"
-    _keep(session, actor, found, changed, f"ändrade {where} i utlysningen {found.title}")
-    return found
+    part_text = f"delen {part.title}" if part else "delar och villkor"
+    _store_form(session, actor, call, new_form, f"ändrade {part_text} i utlysningen {call.title}")
+    return call
 
 
-def _keep(
-    session: Session, actor: Actor, call: Call, form: tailoring.TailoredForm, sentence: str
+def _store_form(
+    session: Session, actor: Actor, call: Call, form: tailoring.TailoredForm, log_text: str
 ) -> None:
     if form != call.form:
-        before, call.own_form = call.own_form, tailoring.stored(form)
-        note(session, actor, call, "change_form", sentence, before=before)
+        before, call.own_form = call.own_form, tailoring.serialize_form(form)
+        record_audit(session, actor, call, "change_form", log_text, before=before)

@@ -18,7 +18,7 @@ from app.funding.applying.services import drafts
 from app.funding.calls import domain as call_domain
 from app.funding.calls import notifications
 from app.funding.calls.models import SignUp
-from app.funding.calls.queries import public_call, sign_up, sign_ups_since
+from app.funding.calls.queries import count_sign_ups_since, find_sign_up, get_public_call
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, LimitReached
@@ -27,7 +27,7 @@ from app.kernel.mail import outbox
 
 
 @dataclass(frozen=True, slots=True)
-class Asker:
+class SignUpRequester:
     """The person who requests a link, and their network address."""
 
     given_name: str
@@ -36,11 +36,11 @@ class Asker:
     address: str
 
 
-def ask_for_link(
+def request_sign_up_link(
     session: Session,
     *,
     call_id: int,
-    asker: Asker,
+    asker: SignUpRequester,
     link_of: Callable[[str], str],
     login_page: str,
 ) -> None:
@@ -54,23 +54,26 @@ def ask_for_link(
             address (10 an hour).
         NotFound: the call is not open to all.
     """
-    call = public_call(session, call_id)
-    _refuse_closed(call)
+    call = get_public_call(session, call_id)
+    _require_open_call(call)
     now = clock.now()
     since = now - call_domain.SIGN_UP_WINDOW
-    if sign_ups_since(session, since, address=asker.address) >= call_domain.SIGN_UPS_PER_ADDRESS:
+    if (
+        count_sign_ups_since(session, since, address=asker.address)
+        >= call_domain.SIGN_UPS_PER_ADDRESS
+    ):
         raise LimitReached("application.too_many_sign_ups")
     email = domain.normalize_email(asker.email)
-    if sign_ups_since(session, since, email=email) >= call_domain.SIGN_UPS_PER_EMAIL:
+    if count_sign_ups_since(session, since, email=email) >= call_domain.SIGN_UPS_PER_EMAIL:
         return
     quotas.spend(session, call_domain.SIGN_UPS_PER_NETWORK_A_DAY, asker.address)
     quotas.spend(session, call_domain.SIGN_UPS_IN_ALL, quotas.EVERYBODY)
     if not quotas.try_spend(session, call_domain.SIGN_UPS_PER_EMAIL_A_DAY, email):
         return
     user = accounts.find_user_by_email(session, email)
-    known = user is not None and (user.is_activated or user.closed_at is not None)
-    token = "" if known else secrets.token_urlsafe(32)
-    made = SignUp(
+    has_login = user is not None and (user.is_activated or user.closed_at is not None)
+    token = "" if has_login else secrets.token_urlsafe(32)
+    sign_up_row = SignUp(
         call=call,
         given_name=asker.given_name.strip(),
         family_name=asker.family_name.strip(),
@@ -78,45 +81,45 @@ def ask_for_link(
         address=asker.address,
         token_hash=domain.hash_token(token) if token else None,
         created_at=now,
-        expires_at=now + call_domain.SIGN_UP_LIFE,
+        expires_at=now + call_domain.SIGN_UP_LIFETIME,
     )
-    session.add(made)
+    session.add(sign_up_row)
     session.flush()
     if user is not None and user.closed_at is not None:
         return  # only the office opens a login that it has closed
     link = link_of(token) if token else login_page
-    notifications.queue_sign_up(session, made, link=link, known=known)
+    notifications.queue_sign_up(session, sign_up_row, link=link, known=has_login)
 
 
-def _refuse_closed(call: Call) -> None:
+def _require_open_call(call: Call) -> None:
     if call.state_on(clock.today()) is not CallState.OPEN:
         raise DomainError("application.call_closed")
 
 
-def tidy(session: Session) -> None:
+def delete_old_sign_ups(session: Session) -> None:
     """Delete old sign-ups and their e-mails, whose addresses may never have been confirmed."""
     session.execute(
-        delete(SignUp).where(SignUp.created_at < clock.now() - call_domain.SIGN_UP_KEPT)
+        delete(SignUp).where(SignUp.created_at < clock.now() - call_domain.SIGN_UP_RETENTION)
     )
     outbox.delete_orphans(
         session, subject_type=SignUp.__tablename__, existing_ids=select(SignUp.id)
     )
 
 
-def usable_sign_up(session: Session, token: str) -> SignUp:
+def get_usable_sign_up(session: Session, token: str) -> SignUp:
     """Return the sign-up for a token that is neither used nor expired.
 
     Raises:
         DomainError: the link is unknown, has been used, or has expired.
     """
-    found = sign_up(session, domain.hash_token(token))
-    if found is None:
+    sign_up_row = find_sign_up(session, domain.hash_token(token))
+    if sign_up_row is None:
         raise DomainError("application.sign_up_unknown")
-    if found.consumed_at is not None:
+    if sign_up_row.consumed_at is not None:
         raise DomainError("application.sign_up_used")
-    if found.expires_at <= clock.now():
+    if sign_up_row.expires_at <= clock.now():
         raise DomainError("application.sign_up_expired")
-    return found
+    return sign_up_row
 
 
 def use_sign_up(
@@ -131,21 +134,25 @@ def use_sign_up(
     Raises:
         DomainError: the link cannot be used, or the call has closed.
     """
-    found = usable_sign_up(session, token)
-    _refuse_closed(found.call)
-    own = update(SignUp).filter_by(call_id=found.call_id, email=found.email, consumed_at=None)
-    session.execute(own.where(SignUp.token_hash.is_not(None)).values(consumed_at=clock.now()))
+    sign_up_row = get_usable_sign_up(session, token)
+    _require_open_call(sign_up_row.call)
+    consume_siblings = update(SignUp).filter_by(
+        call_id=sign_up_row.call_id, email=sign_up_row.email, consumed_at=None
+    )
+    session.execute(
+        consume_siblings.where(SignUp.token_hash.is_not(None)).values(consumed_at=clock.now())
+    )
     links: list[str] = []
 
-    def remembered(new_token: str) -> str:
+    def build_and_remember_link(new_token: str) -> str:
         links.append(link_of(new_token))
         return links[-1]
 
-    colleague = Colleague(found.given_name, found.family_name, found.email)
-    person = services.let_in(
-        session, actor=None, colleague=colleague, link_of=remembered, self_service=True
+    colleague = Colleague(sign_up_row.given_name, sign_up_row.family_name, sign_up_row.email)
+    person = services.ensure_applicant_login(
+        session, actor=None, colleague=colleague, link_of=build_and_remember_link, self_service=True
     )
-    user = db.or_404(accounts.find_user_by_email(session, found.email))
+    user = db.or_404(accounts.find_user_by_email(session, sign_up_row.email))
     applicant = Actor(user.id, person.id, person.name)
-    made = drafts.create_draft(session, actor=applicant, call_id=found.call_id)
-    return made, links[-1] if links else ""
+    draft = drafts.create_draft(session, actor=applicant, call_id=sign_up_row.call_id)
+    return draft, links[-1] if links else ""

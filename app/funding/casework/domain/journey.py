@@ -10,14 +10,14 @@ from enum import StrEnum
 
 from app.funding.agreements.domain import AgreementState
 from app.funding.applications import domain
-from app.funding.applying.domain import Promise
+from app.funding.applying.domain import ExpectedSchedule
 from app.kernel.text.stepper import Step
 
 _S, _E = domain.ApplicationState, domain.ApplicationEvent
 
 
 @dataclass(frozen=True, slots=True)
-class Way:
+class ProgressFacts:
     """An application's state and the latest date of each event, for the office's steps.
 
     ``board_on`` is the date of the meeting whose agenda it is on; ``agreed_on`` that of the
@@ -46,7 +46,7 @@ _STEPS: tuple[tuple[str, domain.ApplicationEvent | None], ...] = (
     ("Klar", _E.CLOSE),
 )
 _PREPARATION, _BOARD, _AGREEMENT, _END = 3, 4, 6, 7
-_AT = {
+_STEP_INDEX_BY_STATE = {
     _S.DRAFT: 0,
     _S.SUBMITTED: 2,
     _S.REGISTERED: _PREPARATION,
@@ -58,34 +58,43 @@ _AT = {
 }
 
 
-def steps(way: Way) -> tuple[Step, ...]:
+def build_office_steps(progress: ProgressFacts) -> tuple[Step, ...]:
     """Build the office's eight progress steps with dates, marking skipped ones."""
-    days = {label: way.taken.get(event) if event else None for label, event in _STEPS}
-    days |= {"Utkast": way.begun_on, "Styrelsen": way.board_on or days["Styrelsen"]}
-    days["Överenskommelse"] = way.agreed_on
-    if way.state in {_S.WITHDRAWN, _S.DISMISSED}:
-        return tuple(_ended_early(label, days[label]) for label, _ in _STEPS)
-    return tuple(_step(way, number, days[label]) for number, (label, _) in enumerate(_STEPS))
+    days = {label: progress.taken.get(event) if event else None for label, event in _STEPS}
+    days |= {"Utkast": progress.begun_on, "Styrelsen": progress.board_on or days["Styrelsen"]}
+    days["Överenskommelse"] = progress.agreed_on
+    if progress.state in {_S.WITHDRAWN, _S.DISMISSED}:
+        return tuple(_build_ended_step(label, days[label]) for label, _ in _STEPS)
+    return tuple(
+        _build_office_step(progress, number, days[label])
+        for number, (label, _) in enumerate(_STEPS)
+    )
 
 
-def _ended_early(label: str, day: date | None) -> Step:
+def _build_ended_step(label: str, day: date | None) -> Step:
     return Step(label, "done" if day else "skipped", day)
 
 
-def _step(way: Way, number: int, day: date | None) -> Step:
-    label = _STEPS[number][0]
-    at = _AT[way.state]
-    if number == _AGREEMENT and (way.outcome is domain.ApplicationOutcome.REJECTED or way.declined):
+def _build_office_step(progress: ProgressFacts, index: int, day: date | None) -> Step:
+    label = _STEPS[index][0]
+    current_index = _STEP_INDEX_BY_STATE[progress.state]
+    if index == _AGREEMENT and (
+        progress.outcome is domain.ApplicationOutcome.REJECTED or progress.declined
+    ):
         return Step(label, "skipped")
-    if number == _END and at == _AGREEMENT and way.outcome is domain.ApplicationOutcome.REJECTED:
+    if (
+        index == _END
+        and current_index == _AGREEMENT
+        and progress.outcome is domain.ApplicationOutcome.REJECTED
+    ):
         return Step(label, "current")
-    if number < at:
-        passed_over = number == _PREPARATION and day is None
+    if index < current_index:
+        passed_over = index == _PREPARATION and day is None
         return Step(label, "skipped" if passed_over else "done", day)
-    if number > at:
+    if index > current_index:
         return Step(label, "coming")
-    shown = day if number in {0, _BOARD} else None
-    return Step(label, "current", shown, "Komplettering" if way.completion_open else "")
+    shown_day = day if index in {0, _BOARD} else None
+    return Step(label, "current", shown_day, "Komplettering" if progress.completion_open else "")
 
 
 class Viewpoint(StrEnum):
@@ -221,60 +230,60 @@ _OPINE = NextStep(
 )
 
 
-def next_steps(standing: NextStepFacts, seen_from: Viewpoint) -> tuple[NextStep, ...]:
+def list_next_steps(facts: NextStepFacts, viewpoint: Viewpoint) -> tuple[NextStep, ...]:
     """List the viewer's next action, then its alternatives; empty for mere readers.
 
     While a request for completion is open, nothing else moves on.
     """
-    if seen_from is Viewpoint.GROUP:
-        waits = standing.opinion_waits and standing.state is _S.IN_PREPARATION
-        return (_OPINE,) if waits else ()
-    if seen_from is Viewpoint.READER:
+    if viewpoint is Viewpoint.GROUP:
+        awaits_opinion = facts.opinion_waits and facts.state is _S.IN_PREPARATION
+        return (_OPINE,) if awaits_opinion else ()
+    if viewpoint is Viewpoint.READER:
         return ()
-    if standing.completion_open and standing.state in domain.PENDING:
+    if facts.completion_open and facts.state in domain.PENDING:
         return (_WAIT,)
-    usual = _usual(standing)
-    unread = standing.answer_unread and standing.state in domain.PENDING
-    return (_READ_ANSWER, *usual) if unread else usual
+    office_steps = _list_office_steps(facts)
+    has_unread_answer = facts.answer_unread and facts.state in domain.PENDING
+    return (_READ_ANSWER, *office_steps) if has_unread_answer else office_steps
 
 
-def _usual(standing: NextStepFacts) -> tuple[NextStep, ...]:
-    if standing.state is _S.DRAFT:
-        return (_WRITE,) if standing.on_paper else ()
-    if standing.state is _S.IN_PREPARATION and not standing.position_taken:
-        return (*_before_position(standing), _ASK)
-    if standing.state in {_S.IN_PREPARATION, _S.READY_FOR_BOARD}:
-        return (_PLACE if standing.proposal_made else _PROPOSE, _ASK)
-    if standing.state is _S.ON_AGENDA:
-        stated = _STATED if standing.decision_stated else _STATE
-        return (_BEFORE_THE_MEETING if standing.board_ahead else stated,)
-    if standing.state is _S.DECIDED:
-        return _after_decision(standing)
-    return _OFFICE.get(standing.state, ())
+def _list_office_steps(facts: NextStepFacts) -> tuple[NextStep, ...]:
+    if facts.state is _S.DRAFT:
+        return (_WRITE,) if facts.on_paper else ()
+    if facts.state is _S.IN_PREPARATION and not facts.position_taken:
+        return (*_list_steps_before_position(facts), _ASK)
+    if facts.state in {_S.IN_PREPARATION, _S.READY_FOR_BOARD}:
+        return (_PLACE if facts.proposal_made else _PROPOSE, _ASK)
+    if facts.state is _S.ON_AGENDA:
+        decision_step = _STATED if facts.decision_stated else _STATE
+        return (_BEFORE_THE_MEETING if facts.board_ahead else decision_step,)
+    if facts.state is _S.DECIDED:
+        return _list_steps_after_decision(facts)
+    return _OFFICE.get(facts.state, ())
 
 
-def _before_position(facts: NextStepFacts) -> tuple[NextStep, ...]:
+def _list_steps_before_position(facts: NextStepFacts) -> tuple[NextStep, ...]:
     if not facts.round_open:
         return (_PREPARE,)
     return (_READ_OPINIONS, _TAKE_POSITION) if facts.awaits_group else (_TAKE_POSITION,)
 
 
-def _after_decision(standing: NextStepFacts) -> tuple[NextStep, ...]:
+def _list_steps_after_decision(facts: NextStepFacts) -> tuple[NextStep, ...]:
     """List the step after a decision: the letter first, then any agreement (rule AGR)."""
-    if not standing.letter_sent:
+    if not facts.letter_sent:
         return (_LETTER,)
     if (
-        standing.outcome is domain.ApplicationOutcome.REJECTED
-        or standing.agreement is AgreementState.SIGNED
+        facts.outcome is domain.ApplicationOutcome.REJECTED
+        or facts.agreement is AgreementState.SIGNED
     ):
         return ()
-    return (_SIGNED if standing.agreement is AgreementState.OFFERED else _AGREE,)
+    return (_SIGNED if facts.agreement is AgreementState.OFFERED else _AGREE,)
 
 
-_NOTHING = Promise()
+_NO_SCHEDULE = ExpectedSchedule()
 _LABELS = ("Utkast", "Inskickad", "Beredning", "Styrelsen", "Beslut", "Överenskommelse", "Klar")
 _APPLICANT_PREPARATION, _APPLICANT_BOARD, _APPLICANT_AGREEMENT = 2, 3, 5
-_APPLICANT_AT = {
+_APPLICANT_STEP_INDEX_BY_STATE = {
     _S.DRAFT: 0,
     **dict.fromkeys(domain.PENDING, _APPLICANT_PREPARATION),
     _S.ON_AGENDA: _APPLICANT_BOARD,
@@ -284,7 +293,7 @@ _APPLICANT_AT = {
 
 
 @dataclass(frozen=True, slots=True)
-class Seen:
+class ApplicantFacts:
     """The facts behind the applicant's status page.
 
     ``missing`` counts the errors that block a draft; ``late`` is true when its deadline has passed;
@@ -294,7 +303,7 @@ class Seen:
     state: domain.ApplicationState
     begun_on: date
     taken: Mapping[domain.ApplicationEvent, date]
-    promise: Promise = _NOTHING
+    promise: ExpectedSchedule = _NO_SCHEDULE
     completion_open: bool = False
     outcome: domain.ApplicationOutcome | None = None
     decided_on: date | None = None
@@ -307,61 +316,61 @@ class Seen:
     last_decision: domain.DecisionKind | None = None
 
 
-def status_word(seen: Seen) -> str:
+def get_status_label(facts: ApplicantFacts) -> str:
     """Return the status label shown to the applicant (rule DEC)."""
-    if seen.declined:
+    if facts.declined:
         return domain.DECLINED_WORD
-    if seen.state is _S.DECIDED and seen.agreement in {
+    if facts.state is _S.DECIDED and facts.agreement in {
         AgreementState.OFFERED,
         AgreementState.SIGNED,
     }:
         return "Överenskommelse"
-    if seen.outcome and seen.state is _S.CLOSED:  # The granted initiative continues.
-        return domain.OUTCOME_WORDS[seen.outcome]
-    return domain.applicants_word(
-        seen.state, completion_open=seen.completion_open, last_decision=seen.last_decision
+    if facts.outcome and facts.state is _S.CLOSED:  # The granted initiative continues.
+        return domain.OUTCOME_WORDS[facts.outcome]
+    return domain.get_applicant_status_label(
+        facts.state, completion_open=facts.completion_open, last_decision=facts.last_decision
     )
 
 
-def applicants_steps(seen: Seen) -> tuple[Step, ...]:
+def build_applicant_steps(facts: ApplicantFacts) -> tuple[Step, ...]:
     """Build the applicant's progress steps with past and expected dates."""
-    days = _days(seen)
-    if seen.state in {_S.WITHDRAWN, _S.DISMISSED}:
-        return tuple(map(_ended_early, _LABELS, days))
+    days = _list_applicant_step_days(facts)
+    if facts.state in {_S.WITHDRAWN, _S.DISMISSED}:
+        return tuple(map(_build_ended_step, _LABELS, days))
     return tuple(
-        _applicant_step(seen, number, label, day)
+        _build_applicant_step(facts, number, label, day)
         for number, (label, day) in enumerate(zip(_LABELS, days, strict=True))
     )
 
 
-def _days(seen: Seen) -> tuple[date | None, ...]:
-    ended = seen.state in {_S.WITHDRAWN, _S.DISMISSED}
+def _list_applicant_step_days(facts: ApplicantFacts) -> tuple[date | None, ...]:
+    ended = facts.state in {_S.WITHDRAWN, _S.DISMISSED}
     return (
-        seen.begun_on,
-        seen.taken.get(_E.SUBMIT),
-        None if ended else seen.promise.prepared_on,
-        None if ended else seen.promise.board_on,
-        seen.decided_on,
-        seen.agreed_on,
-        seen.taken.get(_E.CLOSE),
+        facts.begun_on,
+        facts.taken.get(_E.SUBMIT),
+        None if ended else facts.promise.prepared_on,
+        None if ended else facts.promise.board_on,
+        facts.decided_on,
+        facts.agreed_on,
+        facts.taken.get(_E.CLOSE),
     )
 
 
-def _applicant_step(seen: Seen, number: int, label: str, day: date | None) -> Step:
-    at = _APPLICANT_AT[seen.state]
-    if number == _APPLICANT_AGREEMENT and (
-        seen.outcome is domain.ApplicationOutcome.REJECTED or seen.declined
+def _build_applicant_step(facts: ApplicantFacts, index: int, label: str, day: date | None) -> Step:
+    current_index = _APPLICANT_STEP_INDEX_BY_STATE[facts.state]
+    if index == _APPLICANT_AGREEMENT and (
+        facts.outcome is domain.ApplicationOutcome.REJECTED or facts.declined
     ):
         return Step(label, "skipped")
-    if seen.state is _S.DECIDED and seen.outcome is domain.ApplicationOutcome.REJECTED:
-        at = len(_LABELS) - 1
-    if number < at:
+    if facts.state is _S.DECIDED and facts.outcome is domain.ApplicationOutcome.REJECTED:
+        current_index = len(_LABELS) - 1
+    if index < current_index:
         return Step(label, "done", day)
-    note = "Behöver kompletteras" if seen.completion_open and number == at else ""
-    return Step(label, "current" if number == at else "coming", day, note)
+    note = "Behöver kompletteras" if facts.completion_open and index == current_index else ""
+    return Step(label, "current" if index == current_index else "coming", day, note)
 
 
-class Act(StrEnum):
+class ApplicantAction(StrEnum):
     """The one thing that the applicant can do next."""
 
     WRITE = "write"
@@ -374,22 +383,22 @@ class Act(StrEnum):
     NOTHING = "nothing"
 
 
-def next_act(seen: Seen) -> Act:
+def get_next_applicant_action(facts: ApplicantFacts) -> ApplicantAction:
     """Return the applicant's next action, which may be to wait or nothing."""
-    if seen.state is _S.DRAFT:
-        return _of_a_draft(seen)
-    if seen.completion_open and seen.state in domain.PENDING:
-        return Act.COMPLETE
-    if seen.state in domain.UNDECIDED:
-        return Act.WAIT
-    if seen.state is not _S.DECIDED:
-        return Act.NOTHING
-    if seen.agreement is AgreementState.OFFERED:
-        return Act.SIGN
-    return Act.READ_DECISION if seen.letter_sent else Act.NOTHING
+    if facts.state is _S.DRAFT:
+        return _get_draft_action(facts)
+    if facts.completion_open and facts.state in domain.PENDING:
+        return ApplicantAction.COMPLETE
+    if facts.state in domain.UNDECIDED:
+        return ApplicantAction.WAIT
+    if facts.state is not _S.DECIDED:
+        return ApplicantAction.NOTHING
+    if facts.agreement is AgreementState.OFFERED:
+        return ApplicantAction.SIGN
+    return ApplicantAction.READ_DECISION if facts.letter_sent else ApplicantAction.NOTHING
 
 
-def _of_a_draft(seen: Seen) -> Act:
-    if seen.missing:
-        return Act.WRITE
-    return Act.TOO_LATE if seen.late else Act.SUBMIT
+def _get_draft_action(facts: ApplicantFacts) -> ApplicantAction:
+    if facts.missing:
+        return ApplicantAction.WRITE
+    return ApplicantAction.TOO_LATE if facts.late else ApplicantAction.SUBMIT

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from urllib.parse import urlencode
 
 from app.funding.applications import domain
-from app.funding.applications.domain import ENDED, PENDING, applicants_word, changes
+from app.funding.applications.domain import ENDED, PENDING, changes, get_applicant_status_label
 from app.kernel.core.clock import local_date
 from app.kernel.text.table_writer import Cell, Ore
 
@@ -23,19 +23,19 @@ class StateGroup(StrEnum):
     ENDED = "ended"
 
 
-STANDING_WORDS = {
+STATE_GROUP_LABELS = {
     StateGroup.PENDING: "Under handläggning",
     StateGroup.ON_AGENDA: "På dagordningen",
     StateGroup.GRANTED: "Beviljade, helt eller delvis",
     StateGroup.REJECTED: "Avslagna",
     StateGroup.ENDED: "Avslutade, återtagna och avskrivna",
 }
-STATES_OF = {
+STATES_BY_GROUP = {
     StateGroup.PENDING: PENDING,
     StateGroup.ON_AGENDA: frozenset({domain.ApplicationState.ON_AGENDA}),
     StateGroup.ENDED: ENDED,
 }
-OUTCOMES_OF = {
+OUTCOMES_BY_GROUP = {
     StateGroup.GRANTED: domain.GRANTED,
     StateGroup.REJECTED: frozenset({domain.ApplicationOutcome.REJECTED}),
 }
@@ -44,7 +44,7 @@ COLUMNS = tuple(state for state in domain.ApplicationState if state in domain.UN
 
 
 @dataclass(frozen=True, slots=True)
-class Wanted:
+class ApplicationFilter:
     """The list's filters; one that is None or empty is not applied."""
 
     text: str = ""
@@ -57,7 +57,7 @@ class Wanted:
     @property
     def narrows(self) -> bool:
         """Whether any filter is set."""
-        return self != Wanted()
+        return self != ApplicationFilter()
 
     @property
     def address(self) -> dict[str, str]:
@@ -70,7 +70,7 @@ class Wanted:
         return urlencode(self.address)
 
 
-class Listed(NamedTuple):
+class ApplicationListRow(NamedTuple):
     """One application as lists show it; ``decided`` ones have an outcome and an amount."""
 
     id: int
@@ -97,7 +97,7 @@ class Listed(NamedTuple):
     @property
     def title(self) -> str:
         """Return its name, with what a change is about."""
-        return changes.title_of(self.name, self.topic)
+        return changes.format_title(self.name, self.topic)
 
     @property
     def word(self) -> str:
@@ -113,7 +113,7 @@ class Listed(NamedTuple):
         """Return the state as the applicant sees it (rule DEC)."""
         if self.outcome:
             return self.word
-        return applicants_word(
+        return get_applicant_status_label(
             self.state, completion_open=self.completion_open, last_decision=self.last_decision
         )
 
@@ -145,23 +145,23 @@ EXPORT_HEAD = (
 )
 
 
-def export_row(one: Listed) -> tuple[Cell, ...]:
+def build_export_row(application: ApplicationListRow) -> tuple[Cell, ...]:
     """Build one export row, in the order of ``EXPORT_HEAD``."""
     return (
-        one.number,
-        one.name,
-        one.organisation,
-        one.organisation_number,
-        domain.KIND_WORDS[one.kind],
-        domain.DIRECTION_WORDS[one.direction] if one.direction else "",
-        local_date(one.submitted_at) if one.submitted_at else None,
-        one.word,
-        Ore(one.applied_ore),
-        None if one.granted_ore is None else Ore(one.granted_ore),
-        one.starts_on,
-        one.ends_on,
-        one.decided_on,
-        one.paragraph_label,
+        application.number,
+        application.name,
+        application.organisation,
+        application.organisation_number,
+        domain.KIND_WORDS[application.kind],
+        domain.DIRECTION_WORDS[application.direction] if application.direction else "",
+        local_date(application.submitted_at) if application.submitted_at else None,
+        application.word,
+        Ore(application.applied_ore),
+        None if application.granted_ore is None else Ore(application.granted_ore),
+        application.starts_on,
+        application.ends_on,
+        application.decided_on,
+        application.paragraph_label,
     )
 
 
@@ -180,7 +180,7 @@ SPAN_WORDS = {
 }
 
 
-def span_of(text: str) -> Span:
+def parse_span(text: str) -> Span:
     """Parse a span from a URL parameter, defaulting to the shortest."""
     return Span(text) if text in set(Span) else Span.FIVE
 
@@ -188,7 +188,7 @@ def span_of(text: str) -> Span:
 _EARLIEST_YEAR = 1990  # before any samordningsförbund
 
 
-def first_year(span: Span, today: date) -> int:
+def get_first_year(span: Span, today: date) -> int:
     """Return the first calendar year of a span that ends with this year."""
     return _EARLIEST_YEAR if span is Span.ALL else today.year + 1 - int(span)
 
@@ -203,17 +203,17 @@ class Bar:
     href: str = ""  # where what is added up is listed
 
 
-def bars(rows: Iterable[tuple[str, Sequence[int]]]) -> tuple[Bar, ...]:
+def build_bars(rows: Iterable[tuple[str, Sequence[int]]]) -> tuple[Bar, ...]:
     """Build chart bars whose lengths are percentages of the largest amount."""
-    found = [(label, tuple(amounts)) for label, amounts in rows]
-    most = max((amount for _, amounts in found for amount in amounts), default=0) or 1
+    labelled_amounts = [(label, tuple(amounts)) for label, amounts in rows]
+    largest = max((amount for _, amounts in labelled_amounts for amount in amounts), default=0) or 1
     return tuple(
-        Bar(label, amounts, tuple(f"{100 * max(0, amount) / most:.1f}" for amount in amounts))
-        for label, amounts in found
+        Bar(label, amounts, tuple(f"{100 * max(0, amount) / largest:.1f}" for amount in amounts))
+        for label, amounts in labelled_amounts
     )
 
 
-def merged(*sums: Mapping[str, int]) -> list[tuple[str, list[int]]]:
+def merge_sums(*sums: Mapping[str, int]) -> list[tuple[str, list[int]]]:
     """Return [(label, [öre from each])] for every label that any of the sums has, in order."""
-    labels = dict.fromkeys(label for one in sums for label in one)
-    return [(label, [one.get(label, 0) for one in sums]) for label in labels]
+    labels = dict.fromkeys(label for ore_by_label in sums for label in ore_by_label)
+    return [(label, [ore_by_label.get(label, 0) for ore_by_label in sums]) for label in labels]

@@ -5,7 +5,7 @@ from datetime import date
 from typing import Any
 
 from app.funding.applications.domain import differences, tailoring
-from app.funding.applications.domain.form import Content, Field, Sort
+from app.funding.applications.domain.form import Content, Field, FieldType
 from app.kernel.text.table_writer import Cell, Ore
 
 Submitted = tuple[tailoring.TailoredForm, Content]
@@ -29,7 +29,7 @@ def build_columns(
 
 def _list_answers(form: tailoring.TailoredForm, content: Content) -> Iterator[tuple[Field, Any]]:
     own_names = {question.name for _, question in form.own}
-    for page in tailoring.sections(form):
+    for page in tailoring.list_sections(form):
         for field in page.fields:
             if field.name in own_names:
                 yield field, (content.get(page.key) or {}).get(field.name)
@@ -38,10 +38,10 @@ def _list_answers(form: tailoring.TailoredForm, content: Content) -> Iterator[tu
 def _to_cell(field: Field, value: Any) -> Cell:
     if value is None:
         return None
-    if field.sort is Sort.MONEY:
+    if field.sort is FieldType.MONEY:
         return Ore(value)
-    if field.sort is Sort.WHOLE:
+    if field.sort is FieldType.WHOLE:
         return int(value)
-    if field.sort is Sort.DAY:
+    if field.sort is FieldType.DAY:
         return date.fromisoformat(value)
-    return differences.words(field, value)
+    return differences.format_answer(field, value)

@@ -32,14 +32,14 @@ class WaitingAfterRow:
     recorded_on: date
 
 
-def _fetch(session: Session, statement: db.BoundStatement) -> list[WaitingAfterRow]:
+def _fetch_waiting_rows(session: Session, statement: db.BoundStatement) -> list[WaitingAfterRow]:
     return [
         WaitingAfterRow(row.id, row.name, row.paragraph_label, clock.local_date(row.recorded_at))
         for row in db.fetch_rows(session, statement)
     ]
 
 
-def _rows(
+def _select_waiting_columns(
     statement: Select[*tuple[Any, ...]], since: ColumnElement[Any] = _IN_EFFECT_SINCE
 ) -> db.Statement:
     return statement.with_only_columns(
@@ -50,14 +50,14 @@ def _rows(
     ).order_by(RecordedDecision.id, Application.id)
 
 
-def to_state(session: Session) -> list[WaitingAfterRow]:
+def list_awaiting_stated_decision(session: Session) -> list[WaitingAfterRow]:
     """List applications with an attested § whose decision the office has not entered."""
-    return _fetch(session, _select_to_state())
+    return _fetch_waiting_rows(session, _select_awaiting_stated_decision())
 
 
 @db.prepared
-def _select_to_state() -> db.Statement:
-    return _rows(
+def _select_awaiting_stated_decision() -> db.Statement:
+    return _select_waiting_columns(
         select(Application)
         .join(RecordedDecision, RecordedDecision.case_id == Application.case_id)
         .where(
@@ -69,49 +69,49 @@ def _select_to_state() -> db.Statement:
     )
 
 
-def without_letter(session: Session) -> list[WaitingAfterRow]:
+def list_awaiting_letter(session: Session) -> list[WaitingAfterRow]:
     """List the applications whose decision letter has not been sent.
 
     Tabling needs no letter, unless it replaces another decision.
     """
-    return _fetch(session, _select_without_letter())
+    return _fetch_waiting_rows(session, _select_awaiting_letter())
 
 
 @db.prepared
-def _select_without_letter() -> db.Statement:
-    told = exists().where(DecisionLetter.decision_id == ApplicationDecision.id)
-    return _rows(
-        _in_effect().where(
+def _select_awaiting_letter() -> db.Statement:
+    has_letter = exists().where(DecisionLetter.decision_id == ApplicationDecision.id)
+    return _select_waiting_columns(
+        _select_with_effective_decision().where(
             (ApplicationDecision.kind != domain.DecisionKind.TABLE) | _IS_REVISION,
             Application.declined_on.is_(None),
-            ~told,
+            ~has_letter,
         ),
     )
 
 
-def to_agree(session: Session) -> list[WaitingAfterRow]:
+def list_awaiting_agreement(session: Session) -> list[WaitingAfterRow]:
     """Return the granted applications whose agreement has not been sent for signature."""
-    return _fetch(session, _select_to_agree())
+    return _fetch_waiting_rows(session, _select_awaiting_agreement())
 
 
 @db.prepared
-def _select_to_agree() -> db.Statement:
-    sent = exists().where(
+def _select_awaiting_agreement() -> db.Statement:
+    is_offered = exists().where(
         Agreement.application_id == Application.id, Agreement.state == AgreementState.OFFERED
     )
-    return _rows(
-        _in_effect().where(
+    return _select_waiting_columns(
+        _select_with_effective_decision().where(
             Application.state == domain.ApplicationState.DECIDED,
             Application.outcome.in_(
                 (domain.ApplicationOutcome.GRANTED, domain.ApplicationOutcome.GRANTED_IN_PART)
             ),
             ApplicationDecision.record_id == Application.decision_record_id,
-            ~sent,
+            ~is_offered,
         ),
     )
 
 
-def _in_effect() -> Select[*tuple[Any, ...]]:
+def _select_with_effective_decision() -> Select[*tuple[Any, ...]]:
     return (
         select(Application)
         .join(ApplicationDecision, ApplicationDecision.application_id == Application.id)

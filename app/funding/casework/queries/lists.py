@@ -17,8 +17,14 @@ from app.association.register import queries as register
 from app.association.register.models import Case
 from app.funding.applications import domain, models, queries
 from app.funding.applications.models import Application, AppliedYear, Call, Submission
-from app.funding.applications.queries import visible
-from app.funding.casework.domain.lists import COLUMNS, OUTCOMES_OF, STATES_OF, Listed, Wanted
+from app.funding.applications.queries import build_visibility_filter
+from app.funding.casework.domain.lists import (
+    COLUMNS,
+    OUTCOMES_BY_GROUP,
+    STATES_BY_GROUP,
+    ApplicationFilter,
+    ApplicationListRow,
+)
 from app.funding.casework.domain.own_answers import Submitted
 from app.funding.casework.models import SavedView
 from app.funding.ledger.queries import sum_granted_here
@@ -29,11 +35,11 @@ from app.kernel.database import db, text_search
 from app.kernel.database.db import Statement, prepared
 from app.kernel.text import cleaning, search_terms
 
-PAGE = 50
-_ON_THE_BOARD = 200  # more cards than this are found in the table
+PAGE_SIZE = 50
+_MAX_PIPELINE_CARDS = 200  # more cards than this are found in the table
 
 
-def _rows() -> Select[*tuple[Any, ...]]:
+def _select_list_columns() -> Select[*tuple[Any, ...]]:
     return select(
         Application.id,
         func.coalesce(Case.number, "").label("number"),
@@ -72,28 +78,32 @@ def _rows() -> Select[*tuple[Any, ...]]:
     ).outerjoin(Case, Case.id == Application.case_id)
 
 
-def applications(
-    session: Session, actor: Actor, wanted: Wanted, *, page: int | None = 1
-) -> list[Listed]:
+def list_applications(
+    session: Session, actor: Actor, filters: ApplicationFilter, *, page: int | None = 1
+) -> list[ApplicationListRow]:
     """List one page of applications, latest first, plus one row if more pages exist.
 
     With ``page=None``, list them all.
     """
-    asked = _listed(actor, replace(wanted, text=""), page).where(*_with_words(session, wanted.text))
-    return db.fetch_all(session, Listed, asked)
+    query = _select_page(actor, replace(filters, text=""), page).where(
+        *_iter_search_conditions(session, filters.text)
+    )
+    return db.fetch_all(session, ApplicationListRow, query)
 
 
 @prepared
-def _listed(actor: Actor, wanted: Wanted, page: int | None) -> Statement:
+def _select_page(actor: Actor, filters: ApplicationFilter, page: int | None) -> Statement:
     statement = (
-        _rows()
-        .where(visible(actor), *_narrowing(wanted))
+        _select_list_columns()
+        .where(build_visibility_filter(actor), *_iter_filter_conditions(filters))
         .order_by(Application.submitted_at.desc().nulls_first(), Application.id.desc())
     )
-    return statement if page is None else statement.offset((page - 1) * PAGE).limit(PAGE + 1)
+    return (
+        statement if page is None else statement.offset((page - 1) * PAGE_SIZE).limit(PAGE_SIZE + 1)
+    )
 
 
-def _with_words(session: Session, text: str) -> Iterator[ColumnElement[bool]]:
+def _iter_search_conditions(session: Session, text: str) -> Iterator[ColumnElement[bool]]:
     columns = (Application.name, Application.organisation, Case.number)
     for word in (
         search_terms.split_query(register.resolve_search_text(session, text)) if text else ()
@@ -101,21 +111,23 @@ def _with_words(session: Session, text: str) -> Iterator[ColumnElement[bool]]:
         yield text_search.contains_any_spelling(session, word, *columns)
 
 
-def _narrowing(wanted: Wanted) -> Iterator[ColumnElement[bool]]:
-    if wanted.year is not None:
-        yield Application.submitted_at >= clock.start_of_year(wanted.year)
-        yield Application.submitted_at < clock.start_of_year(wanted.year + 1)
-    if wanted.standing in STATES_OF:
-        yield Application.state.in_(STATES_OF[wanted.standing])
-    if wanted.standing in OUTCOMES_OF:
-        yield Application.outcome.in_(OUTCOMES_OF[wanted.standing])
-    if wanted.kind is not None:
-        yield Application.kind == wanted.kind
-    if wanted.direction is not None:
-        yield Application.direction == wanted.direction
-    if wanted.municipality:
-        there = models.ApplicationPlace.municipality == wanted.municipality
-        yield Application.id.in_(select(models.ApplicationPlace.application_id).where(there))
+def _iter_filter_conditions(filters: ApplicationFilter) -> Iterator[ColumnElement[bool]]:
+    if filters.year is not None:
+        yield Application.submitted_at >= clock.start_of_year(filters.year)
+        yield Application.submitted_at < clock.start_of_year(filters.year + 1)
+    if filters.standing in STATES_BY_GROUP:
+        yield Application.state.in_(STATES_BY_GROUP[filters.standing])
+    if filters.standing in OUTCOMES_BY_GROUP:
+        yield Application.outcome.in_(OUTCOMES_BY_GROUP[filters.standing])
+    if filters.kind is not None:
+        yield Application.kind == filters.kind
+    if filters.direction is not None:
+        yield Application.direction == filters.direction
+    if filters.municipality:
+        is_in_municipality = models.ApplicationPlace.municipality == filters.municipality
+        yield Application.id.in_(
+            select(models.ApplicationPlace.application_id).where(is_in_municipality)
+        )
 
 
 def map_own_forms(session: Session, application_ids: Collection[int]) -> dict[int, Submitted]:
@@ -133,26 +145,26 @@ def map_own_forms(session: Session, application_ids: Collection[int]) -> dict[in
     }
 
 
-def pipeline(session: Session, actor: Actor) -> list[Listed]:
+def list_undecided(session: Session, actor: Actor) -> list[ApplicationListRow]:
     """List the submitted, undecided applications, oldest first."""
-    return db.fetch_all(session, Listed, _in_the_works(actor))
+    return db.fetch_all(session, ApplicationListRow, _select_undecided(actor))
 
 
-def _in_the_works(actor: Actor) -> Statement:
+def _select_undecided(actor: Actor) -> Statement:
     return (
-        _rows()
-        .where(visible(actor), Application.state.in_(COLUMNS))
+        _select_list_columns()
+        .where(build_visibility_filter(actor), Application.state.in_(COLUMNS))
         .order_by(Application.submitted_at, Application.id)
-        .limit(_ON_THE_BOARD)
+        .limit(_MAX_PIPELINE_CARDS)
     )
 
 
-def years(session: Session) -> tuple[int, ...]:
+def list_submission_years(session: Session) -> tuple[int, ...]:
     """Return the years in which anything was submitted, the latest first."""
     return db.list_years(session, Application.submitted_at)
 
 
-def municipalities(session: Session) -> Sequence[str]:
+def list_municipalities(session: Session) -> Sequence[str]:
     """Return the kommuner that applications name."""
     name = models.ApplicationPlace.municipality
     return session.scalars(select(name).distinct().order_by(name)).all()
@@ -167,12 +179,12 @@ class OpenCall(NamedTuple):
     open_to_all: bool
 
 
-def open_calls(session: Session, today: date) -> list[OpenCall]:
+def list_open_call_rows(session: Session, today: date) -> list[OpenCall]:
     """List the published calls that are open, earliest closing date first."""
-    return db.fetch_all(session, OpenCall, _open_calls(today=today))
+    return db.fetch_all(session, OpenCall, _select_open_calls(today=today))
 
 
-def _open_calls(*, today: date) -> Statement:
+def _select_open_calls(*, today: date) -> Statement:
     return (
         select(Call.id, Call.title, Call.closes_on, Call.open_to_all)
         .where(
@@ -192,7 +204,7 @@ class View(NamedTuple):
     query: str
 
 
-def views(session: Session, person_id: int) -> list[View]:
+def list_saved_views(session: Session, person_id: int) -> list[View]:
     """Return a person's saved views by name."""
     return db.fetch_all(
         session,
@@ -203,20 +215,20 @@ def views(session: Session, person_id: int) -> list[View]:
     )
 
 
-def view(session: Session, *, person_id: int, view_id: int) -> SavedView:
+def get_saved_view(session: Session, *, person_id: int, view_id: int) -> SavedView:
     """Return one of a person's own views; raises NotFound."""
     return db.or_404(session.scalar(select(SavedView).filter_by(id=view_id, person_id=person_id)))
 
 
 _YEARS_AHEAD = 20  # more than any application spans
-_HANDED_IN = Application.case_id.is_not(None)
+_IS_SUBMITTED = Application.case_id.is_not(None)
 _APPLIED = func.sum(case((Application.applied_ore > 0, Application.applied_ore), else_=0)).label(
     "applied"
 )
-_KEPT = Application.declined_on.is_(None)
-_GRANTED = func.sum(case((_KEPT, func.coalesce(Application.granted_ore, 0)), else_=0)).label(
-    "granted"
-)
+_NOT_DECLINED = Application.declined_on.is_(None)
+_GRANTED = func.sum(
+    case((_NOT_DECLINED, func.coalesce(Application.granted_ore, 0)), else_=0)
+).label("granted")
 
 
 class KindSum(NamedTuple):
@@ -228,44 +240,49 @@ class KindSum(NamedTuple):
     granted: int
 
 
-def applied_by_year(session: Session, first: int) -> dict[str, int]:
+def sum_applied_since(session: Session, first_year: int) -> dict[str, int]:
     """Sum the öre applied for by the calendar year that the money is for."""
     return {
         str(year): int(ore)
         for year, ore in session.execute(
             select(AppliedYear.year, func.sum(AppliedYear.ore))
             .join(Application, Application.id == AppliedYear.application_id)
-            .where(_HANDED_IN, AppliedYear.year >= first)
+            .where(_IS_SUBMITTED, AppliedYear.year >= first_year)
             .group_by(AppliedYear.year)
             .order_by(AppliedYear.year)
         )
     }
 
 
-def granted_by_year(session: Session, first: int) -> dict[str, int]:
+def sum_granted_since(session: Session, first_year: int) -> dict[str, int]:
     """Sum the öre granted by decisions made in Klubba, by the money's calendar year."""
-    years = range(first, clock.today().year + _YEARS_AHEAD)
+    years = range(first_year, clock.today().year + _YEARS_AHEAD)
     return {str(year): ore for year, ore in sum_granted_here(session, years).items()}
 
 
-def _since(first: int) -> ColumnElement[bool]:
-    return and_(_HANDED_IN, Application.submitted_at >= clock.start_of_year(first))
+def _submitted_since(first_year: int) -> ColumnElement[bool]:
+    return and_(_IS_SUBMITTED, Application.submitted_at >= clock.start_of_year(first_year))
 
 
-def by_kind(session: Session, first: int) -> list[KindSum]:
+def sum_by_kind(session: Session, first_year: int) -> list[KindSum]:
     """Sum öre applied for and granted per kind and direction, from a submission year on."""
-    by = (Application.kind, Application.direction)
-    statement = select(*by, _APPLIED, _GRANTED).where(_since(first)).group_by(*by).order_by(*by)
+    group_columns = (Application.kind, Application.direction)
+    statement = (
+        select(*group_columns, _APPLIED, _GRANTED)
+        .where(_submitted_since(first_year))
+        .group_by(*group_columns)
+        .order_by(*group_columns)
+    )
     return db.fetch_all(session, KindSum, statement)
 
 
-def by_municipality(session: Session, first: int) -> list[tuple[str, int, int]]:
+def sum_by_municipality(session: Session, first_year: int) -> list[tuple[str, int, int]]:
     """List (kommun, applied, granted) in öre; an application counts fully in each kommun."""
     name = models.ApplicationPlace.municipality
     rows = session.execute(
         select(name, _APPLIED, _GRANTED)
         .join(Application, Application.id == models.ApplicationPlace.application_id)
-        .where(_since(first))
+        .where(_submitted_since(first_year))
         .group_by(name)
         .order_by(name)
     )
@@ -275,7 +292,7 @@ def by_municipality(session: Session, first: int) -> list[tuple[str, int, int]]:
 _CONTACTS = "contacts"
 
 
-def named_in(
+def find_contact_entries(
     session: Session, emails: Collection[str], *, name: str = ""
 ) -> Iterator[tuple[str, Mapping[str, Any]]]:
     """Yield (application name, contact answers) for each distinct mention of a person.
@@ -283,8 +300,8 @@ def named_in(
     A contact matches when its e-mail address is one of ``emails``, or its name has every word of
     ``name``.
     """
-    words = set(cleaning.fold_for_search(name).lower().split())
-    sought = {email.lower() for email in emails}
+    name_words = set(cleaning.fold_for_search(name).lower().split())
+    lowered_emails = {email.lower() for email in emails}
     rows = [
         *session.execute(
             select(Application.id, Application.name, models.ApplicationSection.content)
@@ -294,30 +311,30 @@ def named_in(
             )
             .where(
                 models.ApplicationSection.key == _CONTACTS,
-                _may_contain(models.ApplicationSection.content, sought, words),
+                _may_contain(models.ApplicationSection.content, lowered_emails, name_words),
             )
             .order_by(Application.id)
         ),
         *(
-            (number, called, content["sections"].get(_CONTACTS) or {})
-            for number, called, content in session.execute(
+            (application_id, application_name, content["sections"].get(_CONTACTS) or {})
+            for application_id, application_name, content in session.execute(
                 select(Application.id, Application.name, Submission.content)
                 .join(Submission, Submission.application_id == Application.id)
-                .where(_may_contain(Submission.content, sought, words))
+                .where(_may_contain(Submission.content, lowered_emails, name_words))
                 .order_by(Application.id, Submission.number.desc())
             )
         ),
     ]
-    told: list[tuple[int, Mapping[str, Any]]] = []
-    for number, called, content in rows:
-        for one in content.get("people") or ():
-            own = (one.get("email") or "").lower() in sought
-            named = words and words <= set(
-                cleaning.fold_for_search(one.get("name") or "").lower().split()
+    yielded: list[tuple[int, Mapping[str, Any]]] = []
+    for application_id, application_name, content in rows:
+        for contact in content.get("people") or ():
+            email_matches = (contact.get("email") or "").lower() in lowered_emails
+            name_matches = name_words and name_words <= set(
+                cleaning.fold_for_search(contact.get("name") or "").lower().split()
             )
-            if (own or named) and (number, one) not in told:
-                told.append((number, one))
-                yield called, one
+            if (email_matches or name_matches) and (application_id, contact) not in yielded:
+                yielded.append((application_id, contact))
+                yield application_name, contact
 
 
 def _may_contain(
@@ -325,14 +342,14 @@ def _may_contain(
 ) -> ColumnElement[bool]:
     """Build a coarse SQL prefilter for JSON answers that may hold an e-mail or name."""
     text = func.lower(cast(column, Text))
-    written = [json.dumps(email)[1:-1].lower() for email in emails if email]
+    needles = [json.dumps(email)[1:-1].lower() for email in emails if email]
     # JSON escapes å, and differently in upper case, so only the ASCII parts are searched.
-    plain = [part for word in words for part in re.findall("[a-z]+", word)]
+    ascii_parts = [part for word in words for part in re.findall("[a-z]+", word)]
     if words:
-        written.append(max(plain, key=len, default=""))
-    return or_(false(), *(text.contains(one, autoescape=True) for one in written))
+        needles.append(max(ascii_parts, key=len, default=""))
+    return or_(false(), *(text.contains(needle, autoescape=True) for needle in needles))
 
 
-def any_moved_in(session: Session) -> bool:
+def has_imported_grants(session: Session) -> bool:
     """Return whether any imported grants exist; application lists do not show them."""
     return session.scalar(select(Application.id).where(Application.moved_in).limit(1)) is not None

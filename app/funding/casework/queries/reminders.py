@@ -13,7 +13,7 @@ from app.funding.applications.models import Application, Call, CompletionRequest
 from app.kernel.database.audit_log import StateChange
 
 
-def open_requests(session: Session) -> Sequence[CompletionRequest]:
+def list_open_completion_requests(session: Session) -> Sequence[CompletionRequest]:
     """Return the open requests for completion of applications that can still be completed."""
     return session.scalars(
         select(CompletionRequest)
@@ -27,7 +27,7 @@ def open_requests(session: Session) -> Sequence[CompletionRequest]:
     ).all()
 
 
-def closing_drafts(session: Session, today: date) -> Sequence[tuple[Application, date]]:
+def list_closing_drafts(session: Session, today: date) -> Sequence[tuple[Application, date]]:
     """List applicants' own drafts whose deadline has not passed, with that deadline."""
     last_day = func.coalesce(Application.reopened_until, Call.closes_on)
     rows = session.execute(
@@ -40,10 +40,10 @@ def closing_drafts(session: Session, today: date) -> Sequence[tuple[Application,
         )
         .order_by(Application.id)
     )
-    return [(found, day) for found, day in rows if day >= today]
+    return [(draft, day) for draft, day in rows if day >= today]
 
 
-def unsigned_agreements(session: Session) -> Sequence[tuple[Agreement, datetime]]:
+def list_unsigned_agreements(session: Session) -> Sequence[tuple[Agreement, datetime]]:
     """Return the agreements that wait for the owner's signature, and when they were sent."""
     offered = (
         select(StateChange.subject_id, func.max(StateChange.at).label("at"))
@@ -61,4 +61,4 @@ def unsigned_agreements(session: Session) -> Sequence[tuple[Agreement, datetime]
         .options(joinedload(Agreement.application))
         .order_by(Agreement.id)
     )
-    return [(found, at) for found, at in rows]
+    return [(agreement, offered_at) for agreement, offered_at in rows]

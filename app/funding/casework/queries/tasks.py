@@ -15,18 +15,21 @@ from app.funding.applying.models import Question
 from app.kernel.database import db
 
 
-def cases_of(session: Session, ids: Collection[int]) -> Sequence[tuple[int, int | None]]:
+def list_case_ids(session: Session, ids: Collection[int]) -> Sequence[tuple[int, int | None]]:
     """List (application id, case id) for the given applications."""
-    asked = select(Application.id, Application.case_id).where(Application.id.in_(list(ids)))
-    return [(one, case_id) for one, case_id in session.execute(asked.order_by(Application.id))]
+    query = select(Application.id, Application.case_id).where(Application.id.in_(list(ids)))
+    return [
+        (application_id, case_id)
+        for application_id, case_id in session.execute(query.order_by(Application.id))
+    ]
 
 
-def cases_to_register() -> Select[int | None]:
+def select_unregistered_case_ids() -> Select[int | None]:
     """Select the case ids of submitted applications that are not yet registered."""
     return select(Application.case_id).where(Application.state == ApplicationState.SUBMITTED)
 
 
-def unanswered(session: Session) -> Sequence[Question]:
+def list_unanswered_questions(session: Session) -> Sequence[Question]:
     """Return the questions that wait for the office, the oldest first."""
     return db.execute(session, _select_unanswered()).scalars().all()
 
@@ -66,7 +69,7 @@ _WITH_THE_OFFICE = (
 )
 
 
-def _rows() -> Select[*tuple[Any, ...]]:
+def _select_waiting_rows() -> Select[*tuple[Any, ...]]:
     unread = and_(
         CompletionRequest.state == domain.CompletionState.ANSWERED,
         CompletionRequest.read_at.is_(None),
@@ -99,20 +102,22 @@ def _rows() -> Select[*tuple[Any, ...]]:
     )
 
 
-def waiting(session: Session) -> list[WaitingRow]:
+def list_waiting_applications(session: Session) -> list[WaitingRow]:
     """List the applications that wait for the office or a completion, oldest first."""
     return db.fetch_all(session, WaitingRow, _select_waiting())
 
 
 @db.prepared
 def _select_waiting() -> db.Statement:
-    return _rows()
+    return _select_waiting_rows()
 
 
-def waiting_of(session: Session, person_id: int) -> list[WaitingRow]:
+def list_own_open_completions(session: Session, person_id: int) -> list[WaitingRow]:
     """Return the open requests for completion of the applications that a person writes."""
-    own = _rows().join(Collaborator, Collaborator.application_id == Application.id)
-    asked = own.where(
+    joined = _select_waiting_rows().join(
+        Collaborator, Collaborator.application_id == Application.id
+    )
+    query = joined.where(
         Collaborator.person_id == person_id, CompletionRequest.state == domain.CompletionState.OPEN
     )
-    return db.fetch_all(session, WaitingRow, asked)
+    return db.fetch_all(session, WaitingRow, query)

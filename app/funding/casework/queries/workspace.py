@@ -12,7 +12,7 @@ from app.funding.agreements.domain import AgreementState
 from app.funding.agreements.models import Agreement
 from app.funding.applications import domain, models
 from app.funding.applications.models import Application, CompletionRequest
-from app.funding.applying.queries import INVITED
+from app.funding.applying.queries import INVITATION_SUBJECT
 from app.funding.preparation.domain import TO_GROUP, TO_GROUP_NO_MORE
 from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.domain import Stage
@@ -21,11 +21,11 @@ from app.kernel.database import audit_log
 from app.kernel.database.audit_log import AuditEntry
 from app.kernel.mail import outbox
 
-EVENTS = 100
+MAX_EVENTS = 100
 
 
 @dataclass(frozen=True, slots=True)
-class Handled:
+class HandlingProgress:
     """How far the office and the board have come, for the progress and next steps.
 
     ``taken`` has the latest date of each of the application's events.
@@ -40,11 +40,13 @@ class Handled:
     agreed_on: date | None = None
 
 
-def taken(session: Session, application: Application) -> dict[domain.ApplicationEvent, date]:
+def map_event_days(
+    session: Session, application: Application
+) -> dict[domain.ApplicationEvent, date]:
     """Map each of the application's events to the date that it last happened."""
     days = {
-        domain.ApplicationEvent(one.event): clock.local_date(one.at)
-        for one in audit_log.list_state_changes(session, application)
+        domain.ApplicationEvent(state_change.event): clock.local_date(state_change.at)
+        for state_change in audit_log.list_state_changes(session, application)
     }
     # A revised decision can undo these two steps.
     if application.state is not domain.ApplicationState.CLOSED:
@@ -54,7 +56,7 @@ def taken(session: Session, application: Application) -> dict[domain.Application
     return days
 
 
-def agreement_of(
+def get_agreement_status(
     session: Session, application_id: int
 ) -> tuple[AgreementState | None, date | None]:
     """Return the state and signing date of the agreement that is not given up, if any."""
@@ -67,47 +69,61 @@ def agreement_of(
     return (row.state, row.signed_on) if row else (None, None)
 
 
-def handled(session: Session, application: Application) -> Handled:
+def load_handling_progress(session: Session, application: Application) -> HandlingProgress:
     """Load how far an application's proposal, decision, letter and agreement have come."""
-    rulings = ruling_queries.rulings(session, application.id)
-    latest = [one for one in rulings if one.round == rulings[0].round]
+    rulings = ruling_queries.list_rulings(session, application.id)
+    latest_round = [ruling for ruling in rulings if ruling.round == rulings[0].round]
     # What was referred back or tabled is decided; the next proposal begins a round of its own.
-    settled = any(one.record_id is not None for one in latest)
-    stages = () if settled else [one.stage for one in latest]
+    settled = any(ruling.record_id is not None for ruling in latest_round)
+    stages = () if settled else [ruling.stage for ruling in latest_round]
     on_agenda = application.state is domain.ApplicationState.ON_AGENDA
-    agreement, agreed_on = agreement_of(session, application.id)
-    days = taken(session, application)
+    agreement, agreed_on = get_agreement_status(session, application.id)
+    days = map_event_days(session, application)
     if application.submitted_at is not None:
         days[domain.ApplicationEvent.SUBMIT] = clock.local_date(application.submitted_at)
     if application.decided_on is not None:
         days[domain.ApplicationEvent.DECIDE] = application.decided_on
-    return Handled(
+    return HandlingProgress(
         taken=days,
         proposal_made=Stage.PROPOSAL in stages,
-        board_on=ruling_queries.board_day(session, application.id) if on_agenda else None,
+        board_on=ruling_queries.find_board_day(session, application.id) if on_agenda else None,
         decision_stated=Stage.DECISION in stages,
-        letter_sent=settled and ruling_queries.sent_letter(session, application.id) is not None,
+        letter_sent=settled
+        and ruling_queries.find_sent_letter(session, application.id) is not None,
         agreement=agreement,
         agreed_on=agreed_on,
     )
 
 
-def events(session: Session, application_id: int, only: Sequence[str] = ()) -> Sequence[AuditEntry]:
+def list_events(
+    session: Session, application_id: int, only: Sequence[str] = ()
+) -> Sequence[AuditEntry]:
     """List the audit entries of an application and its parts, newest first.
 
     The writers' private actions are left out, unless they are among the actions in ``only``.
     """
-    own: dict[str, Any] = {
-        kind.__tablename__: select(kind.id).filter_by(application_id=application_id)
-        for kind in (CompletionRequest, models.Preparation, Agreement)
+    child_ids_by_table: dict[str, Any] = {
+        model.__tablename__: select(model.id).filter_by(application_id=application_id)
+        for model in (CompletionRequest, models.Preparation, Agreement)
     }
-    about = (
+    subject_filters = (
         and_(AuditEntry.subject_type == table, AuditEntry.subject_id.in_(ids))
-        for table, ids in {Application.__tablename__: [application_id], **own}.items()
+        for table, ids in {
+            Application.__tablename__: [application_id],
+            **child_ids_by_table,
+        }.items()
     )
-    shown = AuditEntry.action.in_(only) if only else AuditEntry.action.not_in(domain.WRITERS_ACTS)
-    asked = select(AuditEntry).where(shown, or_(*about)).order_by(AuditEntry.id.desc())
-    return session.scalars(asked.limit(EVENTS)).all()
+    action_filter = (
+        AuditEntry.action.in_(only)
+        if only
+        else AuditEntry.action.not_in(domain.WRITERS_PRIVATE_ACTIONS)
+    )
+    query = (
+        select(AuditEntry)
+        .where(action_filter, or_(*subject_filters))
+        .order_by(AuditEntry.id.desc())
+    )
+    return session.scalars(query.limit(MAX_EVENTS)).all()
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,16 +135,16 @@ class Message:
     body: str
 
 
-def messages(session: Session, application: Application) -> list[Message]:
+def list_messages(session: Session, application: Application) -> list[Message]:
     """List the e-mails to the applicant, newest first; one sent to several appears once."""
-    found: dict[tuple[str, str], Message] = {}
+    messages_by_key: dict[tuple[str, str], Message] = {}
     rows = outbox.messages_about(
         session, subject_type=Application.__tablename__, subject_id=application.id
     )
     for row in rows:
-        if row.heading.startswith((TO_GROUP, TO_GROUP_NO_MORE, INVITED)):
+        if row.heading.startswith((TO_GROUP, TO_GROUP_NO_MORE, INVITATION_SUBJECT)):
             continue
         text = row.body.partition("\n\n")[2].rpartition("\n--\n")[0].strip()
         key = (row.heading, text)
-        found.setdefault(key, Message(row.heading, row.created_at, text))
-    return sorted(found.values(), key=lambda one: one.at, reverse=True)
+        messages_by_key.setdefault(key, Message(row.heading, row.created_at, text))
+    return sorted(messages_by_key.values(), key=lambda message: message.at, reverse=True)

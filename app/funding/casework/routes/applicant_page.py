@@ -16,17 +16,22 @@ from app.funding.agreements.queries import in_force
 from app.funding.applications import domain, policies, queries
 from app.funding.applications.domain.tailoring import FILES
 from app.funding.applications.models import Application
-from app.funding.applications.queries import attached_files
-from app.funding.applications.routes import ONE, part_address, view
+from app.funding.applications.queries import list_attachments
+from app.funding.applications.routes import ONE, application_view, build_section_url
 from app.funding.applying import queries as applying_queries
-from app.funding.applying.domain import completions, way_ahead
+from app.funding.applying.domain import completions, describe_next_steps
 from app.funding.applying.domain.checks import SectionState
 from app.funding.applying.services.declines import may_decline
-from app.funding.applying.services.submissions import Checked, check, is_late, promised
+from app.funding.applying.services.submissions import (
+    CheckResult,
+    check_answers,
+    get_expected_schedule,
+    is_late,
+)
 from app.funding.casework.domain import journey
-from app.funding.casework.domain.journey import Act, NextStep, Seen
+from app.funding.casework.domain.journey import ApplicantAction, ApplicantFacts, NextStep
 from app.funding.casework.queries import workspace
-from app.funding.casework.queries.lists import open_calls
+from app.funding.casework.queries.lists import list_open_call_rows
 from app.funding.initiatives import routes as initiative_routes
 from app.funding.payments import routes as payment_routes
 from app.funding.preparation import queries as preparation_queries
@@ -45,30 +50,30 @@ STATE_MARKS = {
     domain.ApplicationState.WITHDRAWN: "skipped",
     domain.ApplicationState.DISMISSED: "skipped",
 }
-_ASKED_OF_THEM = {Act.COMPLETE, Act.SIGN}
-_NEXT = {
-    Act.SUBMIT: NextStep(
+_ACTIONS_REQUIRED = {ApplicantAction.COMPLETE, ApplicantAction.SIGN}
+_NEXT_STEP_BY_ACTION = {
+    ApplicantAction.SUBMIT: NextStep(
         "Granska och skicka in",
         "applications.submit",
         "Inget saknas. Läs igenom ansökan och skicka in den.",
     ),
-    Act.TOO_LATE: NextStep(
+    ApplicantAction.TOO_LATE: NextStep(
         "",
         "",
         "Sista ansökningsdagen har passerat. Kontakta kansliet, som kan öppna ansökan igen. Det ni "
         "har skrivit finns kvar.",
     ),
-    Act.COMPLETE: NextStep(
+    ApplicantAction.COMPLETE: NextStep(
         "Se vad som ska kompletteras",
         "applications.completion",
         "Kansliet behöver fler uppgifter. Ansökan bereds inte vidare innan ni svarat.",
     ),
-    Act.READ_DECISION: NextStep(
+    ApplicantAction.READ_DECISION: NextStep(
         "Läs beslutet",
         "applications.sent_letter",
         "Här står vad styrelsen beslutade, varför, och vad som händer nu.",
     ),
-    Act.SIGN: NextStep(
+    ApplicantAction.SIGN: NextStep(
         "Läs överenskommelsen",
         "applications.offered_agreement",
         "Beslutet får genomföras när överenskommelsen är undertecknad.",
@@ -86,8 +91,8 @@ _SECTION_WORDS = {
     SectionState.DONE: "Klar",
 }
 # The applicant's own actions; the office's handling is not shown here.
-_OWN = (
-    *domain.WRITING,
+_APPLICANT_LOG_ACTIONS = (
+    *domain.WRITING_ACTIONS,
     "application.reopen",
     "application.submit",
     "application.withdraw",
@@ -95,31 +100,37 @@ _OWN = (
 )
 
 
-def applicant_page(
+def render_applicant_page(
     session: Session, application: Application, access: domain.Access, actor: Actor
 ) -> str:
     """Render an application's page for one of its collaborators."""
     is_draft = application.state is domain.ApplicationState.DRAFT
-    draft = check(session, application) if is_draft else None
-    seen = _seen(session, application, access, draft)
-    act = journey.next_act(seen)
+    draft_check = check_answers(session, application) if is_draft else None
+    facts = _load_applicant_facts(session, application, access, draft_check)
+    action = journey.get_next_applicant_action(facts)
     may_write = actor.may(policies.WRITE_APPLICATION, access)
-    leads = actor.may(policies.SUBMIT_APPLICATION, access)
-    step = _to_write(application, draft) if draft and may_write and act is Act.WRITE else None
+    can_submit = actor.may(policies.SUBMIT_APPLICATION, access)
+    step = (
+        _build_continue_writing_step(application, draft_check)
+        if draft_check and may_write and action is ApplicantAction.WRITE
+        else None
+    )
     # Anything after the handover belongs to the new owner.
-    former = actor.person_id in access.former
-    effect = ruling_queries.effect(session, application.id)
+    is_former = actor.person_id in access.former
+    effect = ruling_queries.find_decision_with_paragraph(session, application.id)
     decision, paragraph = effect or (None, None)
     body_name = strip_abbreviation(paragraph.body_name) if paragraph else "Styrelsen"
     return render_template(
         "funding/casework/applicant.html",
-        former=former,
-        requests=payment_routes.former_requests(session, application.id, actor) if former else (),
+        former=is_former,
+        requests=payment_routes.list_former_request_links(session, application.id, actor)
+        if is_former
+        else (),
         application=application,
-        word=journey.status_word(seen),
-        mark=_mark(application, act),
-        steps=journey.applicants_steps(seen),
-        next=step or _next(session, application, act, seen, leads=leads),
+        word=journey.get_status_label(facts),
+        mark=_get_status_icon(application, action),
+        steps=journey.build_applicant_steps(facts),
+        next=step or _build_next_step(session, application, action, facts, leads=can_submit),
         outcome=OUTCOME_SENTENCES[application.outcome].format(body=body_name)
         if application.outcome
         else None,
@@ -127,199 +138,234 @@ def applicant_page(
         body_in_text=format_mid_sentence(body_name),
         decision=decision,
         clauses=ruling_queries.get_clauses(*effect) if effect else (),
-        comparison=ruling_queries.comparison(session, application),
-        initiative=initiative_routes.initiative_link(
+        comparison=ruling_queries.build_comparison(session, application),
+        initiative=initiative_routes.build_initiative_link(
             session, application.extends_id or application.id, actor
         ),
-        put_off=effect if application.state in domain.UNDECIDED and seen.last_decision else None,
-        may_decline=leads
+        put_off=effect if application.state in domain.UNDECIDED and facts.last_decision else None,
+        may_decline=can_submit
         and application.awaits_agreement
         and may_decline(session, actor, application),
-        told=_to_read(session, application, seen, act),
-        refused=_refused(session, application),
-        sections=_sections(application, draft) if draft else (),
+        told=_list_decision_links(session, application, facts, action),
+        refused=_load_rejection_details(session, application),
+        sections=_build_section_rows(application, draft_check) if draft_check else (),
         closes_on=application.last_day,
-        files=attached_files(session, application.id),
-        people=people(session, application.id),
-        submissions=queries.submissions(session, application.id),
-        questions=question_rows(session, application.id),
-        messages=() if former else workspace.messages(session, application),
-        entries=workspace.events(session, application.id, _OWN),
-        may_attach=may_write and access.opens(FILES),
-        may_withdraw=leads and application.state not in domain.SETTLED,
+        files=list_attachments(session, application.id),
+        people=build_collaborator_rows(session, application.id),
+        submissions=queries.list_submissions(session, application.id),
+        questions=build_question_rows(session, application.id),
+        messages=() if is_former else workspace.list_messages(session, application),
+        entries=workspace.list_events(session, application.id, _APPLICANT_LOG_ACTIONS),
+        may_attach=may_write and access.can_edit_page(FILES),
+        may_withdraw=can_submit and application.state not in domain.SETTLED,
     )
 
 
-def _mark(application: Application, act: Act) -> str:
-    if act in _ASKED_OF_THEM:
+def _get_status_icon(application: Application, action: ApplicantAction) -> str:
+    if action in _ACTIONS_REQUIRED:
         return "warning"
     if application.declined_on:
         return "skipped"
-    refused = application.outcome is domain.ApplicationOutcome.REJECTED
-    return "rejected" if refused else STATE_MARKS.get(application.state, "current")
+    is_rejected = application.outcome is domain.ApplicationOutcome.REJECTED
+    return "rejected" if is_rejected else STATE_MARKS.get(application.state, "current")
 
 
-def _refused(session: Session, application: Application) -> dict[str, Any] | None:
+def _load_rejection_details(session: Session, application: Application) -> dict[str, Any] | None:
     """Return the rejection letter, appeal deadline and open calls, once the letter is sent."""
     rejected = application.outcome is domain.ApplicationOutcome.REJECTED
-    sent = ruling_queries.sent_letter(session, application.id) if rejected else None
-    if sent is None or sent.file_version.data is None:
+    sent_letter = ruling_queries.find_sent_letter(session, application.id) if rejected else None
+    if sent_letter is None or sent_letter.file_version.data is None:
         return None
     cited = application.decision_cited
     last_day = notice_board.find_last_day_to_appeal(session, cited.record_id)
     return {
-        "letter": sent.file_version.data,
+        "letter": sent_letter.file_version.data,
         "published": next(
-            (found[cited] for found in decisions_published(session, [cited]) if cited in found), ""
+            (
+                url_by_decision[cited]
+                for url_by_decision in decisions_published(session, [cited])
+                if cited in url_by_decision
+            ),
+            "",
         ),
         "last_day": last_day,
         "over": last_day is not None and last_day < clock.today(),
-        "calls": [one for one in open_calls(session, clock.today()) if one.open_to_all],
+        "calls": [call for call in list_open_call_rows(session, clock.today()) if call.open_to_all],
         "office": organisation.get_association(session),
     }
 
 
-def _seen(
-    session: Session, application: Application, access: domain.Access, draft: Checked | None
-) -> Seen:
-    agreement, agreed_on = workspace.agreement_of(session, application.id)
-    decided = ruling_queries.latest_in_effect(session, application.id)
-    return Seen(
+def _load_applicant_facts(
+    session: Session,
+    application: Application,
+    access: domain.Access,
+    draft_check: CheckResult | None,
+) -> ApplicantFacts:
+    agreement, agreed_on = workspace.get_agreement_status(session, application.id)
+    decision = ruling_queries.find_decision_in_effect(session, application.id)
+    return ApplicantFacts(
         state=application.state,
         begun_on=clock.local_date(application.created_at),
-        taken=workspace.taken(session, application),
-        promise=promised(session, application),
+        taken=workspace.map_event_days(session, application),
+        promise=get_expected_schedule(session, application),
         completion_open=access.completion_open,
         outcome=application.outcome,
         decided_on=application.decided_on,
         agreement=agreement,
         agreed_on=agreed_on,
-        missing=len(draft.hinders) if draft else 0,
+        missing=len(draft_check.hinders) if draft_check else 0,
         late=is_late(application, clock.today()),
         declined=application.declined_on is not None,
-        last_decision=decided.kind if decided else None,
-        letter_sent=ruling_queries.sent_letter(session, application.id) is not None,
+        last_decision=decision.kind if decision else None,
+        letter_sent=ruling_queries.find_sent_letter(session, application.id) is not None,
     )
 
 
-def question_rows(session: Session, application_id: int) -> list[dict[str, str]]:
+def build_question_rows(session: Session, application_id: int) -> list[dict[str, str]]:
     """Format an application's questions to the office for the ``link_list`` component."""
-    page = url_for("applications.questions", application_id=application_id)
+    url = url_for("applications.questions", application_id=application_id)
     return [
         {
-            "href": f"{page}#fraga-{one.id}",
-            "text": shorten(one.text, 80, placeholder=" …"),
-            "note": one.asked_by,
-            "state": "Besvarad" if one.answered_at else "Väntar på svar",
-            "kind": "done" if one.answered_at else "current",
+            "href": f"{url}#fraga-{question.id}",
+            "text": shorten(question.text, 80, placeholder=" …"),
+            "note": question.asked_by,
+            "state": "Besvarad" if question.answered_at else "Väntar på svar",
+            "kind": "done" if question.answered_at else "current",
         }
-        for one in applying_queries.questions(session, application_id)
+        for question in applying_queries.list_questions(session, application_id)
     ]
 
 
-def people(session: Session, application_id: int) -> list[dict[str, str]]:
-    """Format an application's collaborators for the ``people`` component."""
+def build_collaborator_rows(session: Session, application_id: int) -> list[dict[str, str]]:
+    """Format an application's collaborators for the ``build_collaborator_rows`` component."""
     return [
-        {"name": one.person.name, "note": domain.PART_WORDS[one.part]}
-        for one in queries.collaborators(session, application_id)
+        {"name": collaborator.person.name, "note": domain.PART_WORDS[collaborator.part]}
+        for collaborator in queries.list_collaborators(session, application_id)
     ]
 
 
-def _to_write(application: Application, draft: Checked) -> dict[str, str]:
+def _build_continue_writing_step(
+    application: Application, draft_check: CheckResult
+) -> dict[str, str]:
     # No answer can fix it.
-    if stop := next((one for one in draft.hinders if not one.field), None):
-        return {"text": stop.text}
-    key = draft.hinders[0].section
+    if blocker := next((problem for problem in draft_check.hinders if not problem.field), None):
+        return {"text": blocker.text}
+    key = draft_check.hinders[0].section
     return {
-        "label": f"Fortsätt skriva: {completions.titles(application.form)[key]}",
-        "href": part_address(application.id, key),
-        "text": _NEXT[Act.TOO_LATE].text
+        "label": f"Fortsätt skriva: {completions.map_section_titles(application.form)[key]}",
+        "href": build_section_url(application.id, key),
+        "text": _NEXT_STEP_BY_ACTION[ApplicantAction.TOO_LATE].text
         if is_late(application, clock.today())
         else "Kontrollsidan visar allt som saknas innan ansökan kan skickas in.",
     }
 
 
-def _next(
-    session: Session, application: Application, act: Act, seen: Seen, *, leads: bool
+def _build_next_step(
+    session: Session,
+    application: Application,
+    action: ApplicantAction,
+    facts: ApplicantFacts,
+    *,
+    leads: bool,
 ) -> dict[str, str] | None:
     """Build the next step's button and explanation; only text when there is no link."""
-    if act is Act.WAIT:
-        return {"text": f"Ni behöver inte göra något nu. {way_ahead(seen.promise)}".strip()}
+    if action is ApplicantAction.WAIT:
+        return {
+            "text": f"Ni behöver inte göra något nu. {describe_next_steps(facts.promise)}".strip()
+        }
     if (
-        act is Act.NOTHING
+        action is ApplicantAction.NOTHING
         and application.state is domain.ApplicationState.DECIDED
-        and not seen.letter_sent
+        and not facts.letter_sent
     ):
         return {"text": "Beslutet skickas till er med e-post."}
-    step = _READ_THROUGH if act is Act.SUBMIT and not leads else _NEXT.get(act)
+    step = (
+        _READ_THROUGH
+        if action is ApplicantAction.SUBMIT and not leads
+        else _NEXT_STEP_BY_ACTION.get(action)
+    )
     if step is None:
         return None
-    asked = queries.open_request(session, application.id) if act is Act.COMPLETE else None
-    number = asked.number if asked else None
+    completion = (
+        queries.find_open_completion_request(session, application.id)
+        if action is ApplicantAction.COMPLETE
+        else None
+    )
+    number = completion.number if completion else None
     href = step.endpoint and url_for(step.endpoint, application_id=application.id, number=number)
     return {"label": step.label, "href": href, "text": step.text}
 
 
-def _to_read(
-    session: Session, application: Application, seen: Seen, act: Act
+def _list_decision_links(
+    session: Session, application: Application, facts: ApplicantFacts, action: ApplicantAction
 ) -> list[tuple[str, str]]:
     """List (label, URL) of the readable decision documents, besides the next step."""
-    offered = seen.agreement not in {None, AgreementState.DRAFT}
-    prepared = application.outcome is not None and preparation_queries.rounds(
+    offered = facts.agreement not in {None, AgreementState.DRAFT}
+    prepared = application.outcome is not None and preparation_queries.list_rounds(
         session, application.id
     )
-    found = (
-        ("Läs beslutet", "sent_letter", seen.letter_sent and act is not Act.READ_DECISION),
-        ("Läs överenskommelsen", "offered_agreement", offered and act is not Act.SIGN),
+    links = (
+        (
+            "Läs beslutet",
+            "sent_letter",
+            facts.letter_sent and action is not ApplicantAction.READ_DECISION,
+        ),
+        (
+            "Läs överenskommelsen",
+            "offered_agreement",
+            offered and action is not ApplicantAction.SIGN,
+        ),
         ("Läs yttrandena om ansökan", "given_opinions", bool(prepared)),
     )
     return [
-        (words, url_for(f"applications.{page}", application_id=application.id))
-        for words, page, there in found
-        if there
+        (label, url_for(f"applications.{endpoint}", application_id=application.id))
+        for label, endpoint, is_available in links
+        if is_available
     ]
 
 
-def _sections(application: Application, draft: Checked) -> list[dict[str, str]]:
-    known = completions.titles(application.form)
+def _build_section_rows(application: Application, draft_check: CheckResult) -> list[dict[str, str]]:
+    title_by_key = completions.map_section_titles(application.form)
     return [
         {
-            "href": part_address(application.id, key),
-            "text": known[key],
+            "href": build_section_url(application.id, key),
+            "text": title_by_key[key],
             "state": _SECTION_WORDS[state],
             "kind": str(state),
         }
-        for key, state in draft.states.items()
+        for key, state in draft_check.states.items()
     ]
 
 
-@view(f"{ONE}/besked", policies.READ_APPLICATION)
+@application_view(f"{ONE}/besked", policies.READ_APPLICATION)
 def sent_letter(application: Application, _: domain.Access) -> ViewResponse:
     """Show the decision letter as it was sent; 404 before that (rule DEC)."""
-    sent = db.or_404(ruling_queries.sent_letter(db.session(), application.id))
-    data = db.or_404(sent.file_version.data)
-    return render_template("funding/casework/told.html", application=application, d=data, sent=sent)
+    letter = db.or_404(ruling_queries.find_sent_letter(db.session(), application.id))
+    context = db.or_404(letter.file_version.data)
+    return render_template(
+        "funding/casework/told.html", application=application, d=context, sent=letter
+    )
 
 
-@view(f"{ONE}/overenskommelse/las", policies.READ_APPLICATION)
+@application_view(f"{ONE}/overenskommelse/las", policies.READ_APPLICATION)
 def offered_agreement(application: Application, _: domain.Access) -> ViewResponse:
     """Show the agreement as it was offered; a draft is private to the office."""
     session = db.session()
-    row = db.or_404(agreement_queries.agreement(session, application.id))
-    if row.state is AgreementState.DRAFT:
+    agreement = db.or_404(agreement_queries.find_agreement(session, application.id))
+    if agreement.state is AgreementState.DRAFT:
         raise NotFound
     return render_template(
         "funding/casework/agreement_told.html",
         application=application,
-        d=db.or_404(db.or_404(row.file_version).data),
-        agreement=row,
-        replaced_by=in_force.replaced_by(session, application),
+        d=db.or_404(db.or_404(agreement.file_version).data),
+        agreement=agreement,
+        replaced_by=in_force.find_replacing_change(session, application),
         revision_cause=ruling_queries.get_cause_since_signing(session, application.id),
-        signed=row.state is AgreementState.SIGNED,
+        signed=agreement.state is AgreementState.SIGNED,
     )
 
 
-@view(f"{ONE}/yttranden", policies.READ_APPLICATION)
+@application_view(f"{ONE}/yttranden", policies.READ_APPLICATION)
 def given_opinions(application: Application, _: domain.Access) -> ViewResponse:
     """Show the opinions, public records since the § was attested; 404 before."""
     session = db.session()
@@ -328,5 +374,5 @@ def given_opinions(application: Application, _: domain.Access) -> ViewResponse:
     return render_template(
         "funding/casework/opinions_told.html",
         application=application,
-        rounds=preparation_queries.rounds(session, application.id),
+        rounds=preparation_queries.list_rounds(session, application.id),
     )

@@ -11,7 +11,7 @@ from app.funding.applications import policies, routes
 from app.funding.applications.domain import DIRECTION_WORDS, KIND_WORDS, OFFICE_WORDS
 from app.funding.casework.domain import lists as list_rules
 from app.funding.casework.domain import own_answers
-from app.funding.casework.domain.lists import Bar, Listed, Span
+from app.funding.casework.domain.lists import ApplicationListRow, Bar, Span
 from app.funding.casework.forms import ListForm, ViewForm
 from app.funding.casework.queries import lists
 from app.funding.casework.services import saved_views
@@ -33,55 +33,61 @@ _CARDS = 8  # of one column; the rest are in the table
 @requires(policies.SEE_APPLICATIONS)
 def index() -> str:
     """List the applications that the user may see; an applicant sees only her own."""
-    return _index_page(request.args, ViewForm())
+    return _render_index(request.args, ViewForm())
 
 
-def _list_form(query: Query) -> ListForm:
+def _build_filter_form(query: Query) -> ListForm:
     session = db.session()
-    return ListForm.from_query(query, lists.years(session), lists.municipalities(session))
+    return ListForm.from_query(
+        query, lists.list_submission_years(session), lists.list_municipalities(session)
+    )
 
 
-def _index_page(query: Query, view_form: ViewForm) -> str:
+def _render_index(query: Query, view_form: ViewForm) -> str:
     session, actor = db.session(), require_actor()
-    form = _list_form(query)
-    wanted = form.to_wanted()
+    form = _build_filter_form(query)
+    filters = form.to_filter()
     page = min(max(1, request.args.get("sida", 1, type=int)), _LAST_PAGE)
-    found = lists.applications(session, actor, wanted, page=page)
-    others = policies.sees_others(actor, None)
-    whole = others and not wanted.narrows and page == 1
+    rows = lists.list_applications(session, actor, filters, page=page)
+    sees_others = policies.can_see_others_applications(actor, None)
+    shows_pipeline = sees_others and not filters.narrows and page == 1
     return render_template(
         "funding/casework/index.html",
         form=form,
         view_form=view_form,
-        wanted=wanted,
-        rows=found[: lists.PAGE],
-        more=len(found) > lists.PAGE,
+        wanted=filters,
+        rows=rows[: lists.PAGE_SIZE],
+        more=len(rows) > lists.PAGE_SIZE,
         page=page,
-        columns=_columns(lists.pipeline(session, actor), actor) if whole else [],
-        views=lists.views(session, actor.person_id),
-        calls=lists.open_calls(session, clock.today()),
-        sees_others=others,
+        columns=_build_pipeline_columns(lists.list_undecided(session, actor), actor)
+        if shows_pipeline
+        else [],
+        views=lists.list_saved_views(session, actor.person_id),
+        calls=lists.list_open_call_rows(session, clock.today()),
+        sees_others=sees_others,
         may_apply=actor.may(policies.APPLY),
         may_export=actor.may(policies.EXPORT_APPLICATIONS),
         prepares=is_preparatory_member(actor, None),
         register=bool(url_if_allowed("registry.index")),
         reads_groups=any(
-            holds(actor, None) for holds in (is_office, is_auditor, is_preparatory_member)
+            predicate(actor, None) for predicate in (is_office, is_auditor, is_preparatory_member)
         ),
     )
 
 
-def _columns(found: list[Listed], actor: Actor) -> list[tuple[str, list[Listed], int]]:
+def _build_pipeline_columns(
+    rows: list[ApplicationListRow], actor: Actor
+) -> list[tuple[str, list[ApplicationListRow], int]]:
     """Build (label, cards, overflow count) for each state of the pipeline.
 
     Empty columns are shown only to those who see every application.
     """
-    everything = is_office(actor, None) or is_auditor(actor, None)
-    by_state = {state: [one for one in found if one.state is state] for state in list_rules.COLUMNS}
+    sees_all = is_office(actor, None) or is_auditor(actor, None)
+    by_state = {state: [row for row in rows if row.state is state] for state in list_rules.COLUMNS}
     return [
         (OFFICE_WORDS[state], cards[:_CARDS], max(0, len(cards) - _CARDS))
         for state, cards in by_state.items()
-        if cards or everything
+        if cards or sees_all
     ]
 
 
@@ -90,17 +96,20 @@ def _columns(found: list[Listed], actor: Actor) -> list[tuple[str, list[Listed],
 def export(suffix: str) -> Response:
     """Download the filtered list as a workbook or as CSV for Excel."""
     session = db.session()
-    wanted = _list_form(request.args).to_wanted()
-    listed = lists.applications(session, require_actor(), wanted, page=None)
+    filters = _build_filter_form(request.args).to_filter()
+    listed = lists.list_applications(session, require_actor(), filters, page=None)
     ids = [row.id for row in listed]
     questions, answers = own_answers.build_columns(ids, lists.map_own_forms(session, ids))
-    head = (*list_rules.EXPORT_HEAD, *questions)
-    rows = [(*list_rules.export_row(row), *own) for row, own in zip(listed, answers, strict=True)]
+    headings = (*list_rules.EXPORT_HEAD, *questions)
+    rows = [
+        (*list_rules.build_export_row(row), *own_cells)
+        for row, own_cells in zip(listed, answers, strict=True)
+    ]
     today = clock.today()
     name = f"ansokningar-{today.isoformat()}.{suffix}"
     if suffix == "csv":
-        return download(to_csv(head, rows), filename=name, media_type=CSV_MIMETYPE)
-    content = to_xlsx("Ansökningar", head, rows, made_on=today)
+        return download(to_csv(headings, rows), filename=name, media_type=CSV_MIMETYPE)
+    content = to_xlsx("Ansökningar", headings, rows, made_on=today)
     return download(content, filename=name, media_type=XLSX_MIMETYPE)
 
 
@@ -108,12 +117,12 @@ def export(suffix: str) -> Response:
 @requires(policies.SEE_APPLICATIONS)
 def save_view() -> Response | str | tuple[str, int]:
     """Save the current filters under a name."""
-    form, wanted = ViewForm(), _list_form(request.form).to_wanted()
-    if form.run_on_submit(saved_views.save_view, wanted=wanted):
+    form, filters = ViewForm(), _build_filter_form(request.form).to_filter()
+    if form.run_on_submit(saved_views.save_view, filters=filters):
         return flash_and_redirect(
-            f"Urvalet ”{form.name.data}” är sparat.", "applications.index", **wanted.address
+            f"Urvalet ”{form.name.data}” är sparat.", "applications.index", **filters.address
         )
-    return _index_page(request.form, form), 422
+    return _render_index(request.form, form), 422
 
 
 @routes.pages.post("/urval/<int:view_id>/ta-bort")
@@ -130,38 +139,50 @@ def remove_view(view_id: int) -> Response:
 def statistics() -> str:
     """Show sums per year, kind, direction and kommun, of the latest years or of all."""
     session = db.session()
-    span = list_rules.span_of(request.args.get("tid", ""))
-    first = list_rules.first_year(span, clock.today())
-    years = list_rules.merged(
-        lists.applied_by_year(session, first), lists.granted_by_year(session, first)
+    span = list_rules.parse_span(request.args.get("tid", ""))
+    first_year = list_rules.get_first_year(span, clock.today())
+    years = list_rules.merge_sums(
+        lists.sum_applied_since(session, first_year), lists.sum_granted_since(session, first_year)
     )
-    sums = lists.by_kind(session, first)
-    directions = [(one.direction, one.applied, one.granted) for one in sums if one.direction]
+    sums = lists.sum_by_kind(session, first_year)
+    directions = [
+        (kind_sum.direction, kind_sum.applied, kind_sum.granted)
+        for kind_sum in sums
+        if kind_sum.direction
+    ]
     return render_template(
         "funding/casework/statistics.html",
-        earlier=lists.any_moved_in(session),
+        earlier=lists.has_imported_grants(session),
         spans=[
-            {"label": word, "href": url_for(".statistics", tid=one), "current": one is span}
-            for one, word in list_rules.SPAN_WORDS.items()
+            {"label": label, "href": url_for(".statistics", tid=choice), "current": choice is span}
+            for choice, label in list_rules.SPAN_WORDS.items()
         ],
-        first=None if span is Span.ALL else first,
-        years=list_rules.bars(sorted(years)),
-        kinds=_bars([(one.kind, one.applied, one.granted) for one in sums], "kind", KIND_WORDS),
-        directions=_bars(directions, "direction", DIRECTION_WORDS),
-        places=_bars(lists.by_municipality(session, first), "municipality", {}),
+        first=None if span is Span.ALL else first_year,
+        years=list_rules.build_bars(sorted(years)),
+        kinds=_build_linked_bars(
+            [(kind_sum.kind, kind_sum.applied, kind_sum.granted) for kind_sum in sums],
+            "kind",
+            KIND_WORDS,
+        ),
+        directions=_build_linked_bars(directions, "direction", DIRECTION_WORDS),
+        places=_build_linked_bars(
+            lists.sum_by_municipality(session, first_year), "municipality", {}
+        ),
     )
 
 
-def _bars(
-    rows: Sequence[tuple[str, int, int]], choice: str, words: Mapping[Any, str]
+def _build_linked_bars(
+    rows: Sequence[tuple[str, int, int]], filter_name: str, labels: Mapping[Any, str]
 ) -> tuple[Bar, ...]:
     """Sum (filter value, applied, granted) rows into bars that link to the filtered list."""
     applied = sum_by_key((value, ore) for value, ore, _ in rows)
     granted = sum_by_key((value, ore) for value, _, ore in rows)
-    found = []
-    for bar in list_rules.bars(list_rules.merged(applied, granted)):
-        wanted: dict[str, Any] = {choice: bar.label}
-        found.append(
-            replace(bar, label=words.get(bar.label, bar.label), href=url_for(".index", **wanted))
+    linked_bars = []
+    for bar in list_rules.build_bars(list_rules.merge_sums(applied, granted)):
+        filter_args: dict[str, Any] = {filter_name: bar.label}
+        linked_bars.append(
+            replace(
+                bar, label=labels.get(bar.label, bar.label), href=url_for(".index", **filter_args)
+            )
         )
-    return tuple(found)
+    return tuple(linked_bars)

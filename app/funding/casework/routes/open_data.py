@@ -10,7 +10,7 @@ from app.association.register.services import decisions_published
 from app.funding.applications import policies
 from app.funding.casework.queries import lists
 from app.funding.initiatives import routes as initiative_routes
-from app.funding.rulings.domain.open_data import CSV_HEAD, Funder, as_360giving, csv_row
+from app.funding.rulings.domain.open_data import CSV_HEAD, Funder, as_360giving, build_csv_row
 from app.funding.rulings.queries import open_data as open_data_queries
 from app.kernel.database import db
 from app.kernel.http.authz import requires
@@ -26,22 +26,24 @@ _PLACE = "/beviljade-insatser"
 def granted() -> str:
     """List the granted applications publicly, a year at a time."""
     session = db.session()
-    years = open_data_queries.years(session)
-    wanted = request.args.get("ar", type=int)
-    year = wanted if wanted in years else next(iter(years), None)
-    rows = open_data_queries.granted(session, year) if year else []
-    cited = {DecisionCited(one.record_id, one.paragraph_label) for one in rows}
+    years = open_data_queries.list_grant_years(session)
+    requested_year = request.args.get("ar", type=int)
+    year = requested_year if requested_year in years else next(iter(years), None)
+    rows = open_data_queries.list_public_grants(session, year) if year else []
+    cited = {DecisionCited(grant.record_id, grant.paragraph_label) for grant in rows}
     published = {
-        key: page for found in decisions_published(session, cited) for key, page in found.items()
+        key: url
+        for url_by_decision in decisions_published(session, cited)
+        for key, url in url_by_decision.items()
     }
     return render_template(
         "funding/casework/granted.html",
-        earlier=lists.any_moved_in(session),
+        earlier=lists.has_imported_grants(session),
         rows=rows,
         year=year,
         years=years,
         pages=published,
-        initiatives=initiative_routes.public_addresses(
+        initiatives=initiative_routes.map_public_links(
             session, [row.application_id for row in rows]
         ),
     )
@@ -52,7 +54,7 @@ def granted() -> str:
 def as_json() -> Response:
     """Send all grants as JSON in the 360Giving format."""
     session = db.session()
-    package = as_360giving(open_data_queries.granted(session), _funder())
+    package = as_360giving(open_data_queries.list_public_grants(session), _get_funder())
     body = json.dumps(package, ensure_ascii=False, indent=2)
     return Response(f"{body}\n", mimetype="application/json")
 
@@ -61,13 +63,15 @@ def as_json() -> Response:
 @requires(policies.READ_PUBLIC)
 def as_table() -> Response:
     """Download all grants as CSV for Excel."""
-    funder = _funder()
-    rows = (csv_row(one, funder) for one in open_data_queries.granted(db.session()))
+    funder = _get_funder()
+    rows = (
+        build_csv_row(grant, funder) for grant in open_data_queries.list_public_grants(db.session())
+    )
     return download(
         to_csv(CSV_HEAD, rows), filename="beviljade-insatser.csv", media_type=CSV_MIMETYPE
     )
 
 
-def _funder() -> Funder:
-    found = organisation.get_association(db.session())
-    return Funder(found.name, found.organisation_number)
+def _get_funder() -> Funder:
+    association = organisation.get_association(db.session())
+    return Funder(association.name, association.organisation_number)

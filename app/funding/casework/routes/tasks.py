@@ -13,9 +13,15 @@ from app.funding.applications.domain import ApplicationState, changes
 from app.funding.applications.domain.opinions import Unity
 from app.funding.applications.models import Preparation
 from app.funding.applications.policies import HANDLE_APPLICATION, group_seat
-from app.funding.applying.queries import drafts_of, offered_to
+from app.funding.applying.queries import list_awaiting_own_signature, list_own_drafts
 from app.funding.casework.queries import after_decision
-from app.funding.casework.queries.tasks import WaitingRow, cases_of, unanswered, waiting, waiting_of
+from app.funding.casework.queries.tasks import (
+    WaitingRow,
+    list_case_ids,
+    list_own_open_completions,
+    list_unanswered_questions,
+    list_waiting_applications,
+)
 from app.funding.preparation import queries as preparation_queries
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock
@@ -30,56 +36,64 @@ if TYPE_CHECKING:
 _AT_ONCE = "registreras utan dröjsmål, senast nästa arbetsdag"
 
 
-def handling_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+def list_handling_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """List the office's tasks on applications, and an applicant's open completions."""
-    found: list[Task] = []
+    tasks: list[Task] = []
     if actor.may(HANDLE_APPLICATION):
-        made = [_task(session, row, today) for row in waiting(session)]
-        found += [task for task in made if task is not None]
-        found += [_question(one) for one in unanswered(session)]
+        office_tasks = [
+            _build_office_task(session, row, today) for row in list_waiting_applications(session)
+        ]
+        tasks += [task for task in office_tasks if task is not None]
+        tasks += [_build_question_task(question) for question in list_unanswered_questions(session)]
     if is_applicant(actor, None):
-        found += [_asked(row) for row in waiting_of(session, actor.person_id)]
-    return found
+        tasks += [
+            _build_complete_task(row) for row in list_own_open_completions(session, actor.person_id)
+        ]
+    return tasks
 
 
-def _question(one: Question) -> Task:
-    what = "önskan om mer tid för" if one.wanted_until else "frågan om"
+def _build_question_task(question: Question) -> Task:
+    subject = "önskan om mer tid för" if question.wanted_until else "frågan om"
     return Task(
-        text=f"Svara på {what} ansökan {one.application.name or 'utan namn'}",
+        text=f"Svara på {subject} ansökan {question.application.name or 'utan namn'}",
         href=url_for(
-            "applications.question", application_id=one.application_id, question_id=one.id
+            "applications.question", application_id=question.application_id, question_id=question.id
         ),
-        due=next_working_day(clock.local_date(one.asked_at)),
+        due=next_working_day(clock.local_date(question.asked_at)),
         rule="den sökande väntar",
     )
 
 
-def _task(session: Session, row: WaitingRow, today: date) -> Task | None:
+def _build_office_task(session: Session, row: WaitingRow, today: date) -> Task | None:
     """Build the office's task for a row; None while the applicant still has time."""
     if row.number is None:
-        return _to_move_on(session, row)
+        return _build_next_step_task(session, row)
     if row.answered_at is not None:
-        return _to_read(row, clock.local_date(row.answered_at))
-    return _late(row) if row.due_on is not None and row.due_on < today else None
+        return _build_review_completion_task(row, clock.local_date(row.answered_at))
+    return (
+        _build_overdue_completion_task(row)
+        if row.due_on is not None and row.due_on < today
+        else None
+    )
 
 
-def _to_move_on(session: Session, row: WaitingRow) -> Task:
+def _build_next_step_task(session: Session, row: WaitingRow) -> Task:
     """Build the task for the office's next step on an application that waits for it."""
     name = f"ansökan {row.name or 'utan namn'}"
     if row.state is ApplicationState.SUBMITTED:
-        return _to_register(row)
+        return _build_register_task(row)
     if row.state is ApplicationState.DRAFT:
-        text, page = f"Registrera resten av {name}", "workspace"
+        text, endpoint = f"Registrera resten av {name}", "workspace"
     elif row.state is ApplicationState.REGISTERED:
-        text, page = f"Lämna {name} till beredning", "prepare"
-    elif ruling_queries.proposal(session, row.application_id) is None:
-        text, page = f"Skriv förslag till beslut om {name}", "proposal"
+        text, endpoint = f"Lämna {name} till beredning", "prepare"
+    elif ruling_queries.find_proposal(session, row.application_id) is None:
+        text, endpoint = f"Skriv förslag till beslut om {name}", "proposal"
     else:
-        text, page = f"Lägg {name} på dagordningen", "put_on_agenda"
-    return Task(text, url_for(f"applications.{page}", application_id=row.application_id))
+        text, endpoint = f"Lägg {name} på dagordningen", "put_on_agenda"
+    return Task(text, url_for(f"applications.{endpoint}", application_id=row.application_id))
 
 
-def _to_register(row: WaitingRow) -> Task:
+def _build_register_task(row: WaitingRow) -> Task:
     """Build the task to register an application by the next working day (rule O1)."""
     return Task(
         text=f"Registrera ansökan {row.name}",
@@ -89,7 +103,7 @@ def _to_register(row: WaitingRow) -> Task:
     )
 
 
-def _to_read(row: WaitingRow, answered_on: date) -> Task:
+def _build_review_completion_task(row: WaitingRow, answered_on: date) -> Task:
     return Task(
         text=f"Granska kompletteringen av {row.name}",
         href=url_for(
@@ -102,60 +116,63 @@ def _to_read(row: WaitingRow, answered_on: date) -> Task:
     )
 
 
-def _late(row: WaitingRow) -> Task:
+def _build_overdue_completion_task(row: WaitingRow) -> Task:
     return Task(
         text=f"Kompletteringen av {row.name} har inte kommit",
-        href=_page(row),
+        href=_build_completion_url(row),
         due=row.due_on,
         rule="sista dag för svar",
         others=True,
     )
 
 
-def _asked(row: WaitingRow) -> Task:
+def _build_complete_task(row: WaitingRow) -> Task:
     return Task(
         text=f"Komplettera ansökan {row.name}",
-        href=_page(row),
+        href=_build_completion_url(row),
         due=row.due_on,
         rule="sista dag för svar",
         mine=True,
     )
 
 
-def _page(row: WaitingRow) -> str:
+def _build_completion_url(row: WaitingRow) -> str:
     return url_for(
         "applications.completion", application_id=row.application_id, number=row.number or 0
     )
 
 
-def applicant_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+def list_applicant_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """List tasks for the person's drafts that are not overdue, and agreements to sign."""
     if not is_applicant(actor, None):
         return []
-    found = [
+    tasks = [
         Task(
-            text=f"Skriv klart ansökan {changes.title_of(one.name, one.topic) or 'utan namn'}",
-            href=url_for("applications.workspace", application_id=one.id),
-            due=one.last_day,
-            rule="sista ansökningsdag" if one.last_day else "",
+            text=(
+                "Skriv klart ansökan "
+                f"{changes.format_title(draft.name, draft.topic) or 'utan namn'}"
+            ),
+            href=url_for("applications.workspace", application_id=draft.id),
+            due=draft.last_day,
+            rule="sista ansökningsdag" if draft.last_day else "",
             mine=True,
         )
-        for one in drafts_of(session, actor)
-        if one.last_day is None or one.last_day >= today
+        for draft in list_own_drafts(session, actor)
+        if draft.last_day is None or draft.last_day >= today
     ]
-    found += [
+    tasks += [
         Task(
-            text=f"Se till att överenskommelsen om {one.name} undertecknas",
-            href=url_for("applications.offered_agreement", application_id=one.id),
+            text=f"Se till att överenskommelsen om {application.name} undertecknas",
+            href=url_for("applications.offered_agreement", application_id=application.id),
             rule="beslutet får genomföras först när den är undertecknad",
             mine=True,
         )
-        for one in offered_to(session, actor)
+        for application in list_awaiting_own_signature(session, actor)
     ]
-    return found
+    return tasks
 
 
-def board_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
+def list_post_decision_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """List decisions to enter (rule DEC), letters (rule A5) and agreements (rule AGR)."""
     if not actor.may(HANDLE_APPLICATION):
         return []
@@ -167,7 +184,7 @@ def board_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
                 due=next_working_day(row.recorded_on),
                 rule="paragrafen är justerad",
             )
-            for row in after_decision.to_state(session)
+            for row in after_decision.list_awaiting_stated_decision(session)
         ),
         *(
             Task(
@@ -176,7 +193,7 @@ def board_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
                 due=next_working_day(row.recorded_on),
                 rule="sökanden ska underrättas så snart som möjligt",
             )
-            for row in after_decision.without_letter(session)
+            for row in after_decision.list_awaiting_letter(session)
         ),
         *(
             Task(
@@ -184,27 +201,27 @@ def board_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
                 href=url_for("applications.agreement", application_id=row.application_id),
                 rule="beslutet kan inte genomföras innan",
             )
-            for row in after_decision.to_agree(session)
+            for row in after_decision.list_awaiting_agreement(session)
         ),
     ]
 
 
-def preparation_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+def list_preparation_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """List the opinions that the person owes, and the rounds that wait for the office."""
-    found = []
+    tasks = []
     if group_seat(actor, None):
-        asked = preparation_queries.asked_of(session, actor.person_id, today)
-        found = [_opinion(row) for row in asked if row.waits]
+        requested = preparation_queries.list_requested_opinions(session, actor.person_id, today)
+        tasks = [_build_opinion_task(row) for row in requested if row.waits]
     if is_office(actor, None):
-        found += [
-            _position(session, one)
-            for one in preparation_queries.open_rounds(session)
-            if not one.awaits_group(today)
+        tasks += [
+            _build_position_task(session, preparation)
+            for preparation in preparation_queries.list_open_rounds(session)
+            if not preparation.awaits_group(today)
         ]
-    return found
+    return tasks
 
 
-def _opinion(row: preparation_queries.AskedRow) -> Task:
+def _build_opinion_task(row: preparation_queries.RequestedOpinionRow) -> Task:
     return Task(
         text=f"Yttra er om {row.name}",
         href=url_for("applications.opinion", application_id=row.application_id),
@@ -214,38 +231,52 @@ def _opinion(row: preparation_queries.AskedRow) -> Task:
     )
 
 
-def _position(session: Session, one: Preparation) -> Task:
-    name = one.application.name
-    if one.position is None:
-        text, page = f"Skriv gruppens ställningstagande om {name}", "applications.position"
-    elif ruling_queries.proposal(session, one.application_id) is None:
-        text, page = f"Skriv förslag till beslut om {name}", "applications.proposal"
+def _build_position_task(session: Session, preparation: Preparation) -> Task:
+    name = preparation.application.name
+    if preparation.position is None:
+        text, endpoint = f"Skriv gruppens ställningstagande om {name}", "applications.position"
+    elif ruling_queries.find_proposal(session, preparation.application_id) is None:
+        text, endpoint = f"Skriv förslag till beslut om {name}", "applications.proposal"
     else:
-        text, page = f"Lägg {name} på dagordningen", "applications.put_on_agenda"
-    divided = one.tally.unity is Unity.DIVIDED
+        text, endpoint = f"Lägg {name} på dagordningen", "applications.put_on_agenda"
+    is_divided = preparation.tally.unity is Unity.DIVIDED
     return Task(
         text=text,
-        href=url_for(page, application_id=one.application_id),
-        due=one.meets_on or one.due_on,
-        rule=f"{one.group}: {one.summary}" if divided else f"{one.group}",
+        href=url_for(endpoint, application_id=preparation.application_id),
+        due=preparation.meets_on or preparation.due_on,
+        rule=f"{preparation.group}: {preparation.summary}"
+        if is_divided
+        else f"{preparation.group}",
     )
 
 
-def deadlines(session: Session) -> dict[int, CaseDeadline]:
+def map_case_deadlines(session: Session) -> dict[int, CaseDeadline]:
     """Map each application's case id to what it waits for, for the register's list."""
-    found = {
-        one.application_id: CaseDeadline("Överenskommelse saknas")
-        for one in after_decision.to_agree(session)
+    deadlines_by_application = {
+        waiting_row.application_id: CaseDeadline("Överenskommelse saknas")
+        for waiting_row in after_decision.list_awaiting_agreement(session)
     }
-    for one in after_decision.without_letter(session):
-        found[one.application_id] = CaseDeadline("Ge besked", next_working_day(one.recorded_on))
-    for round_ in preparation_queries.open_rounds(session):
-        found[round_.application_id] = CaseDeadline("Bereds", round_.by_when, ours=False)
-    for row in waiting(session):
+    for waiting_row in after_decision.list_awaiting_letter(session):
+        deadlines_by_application[waiting_row.application_id] = CaseDeadline(
+            "Ge besked", next_working_day(waiting_row.recorded_on)
+        )
+    for round_ in preparation_queries.list_open_rounds(session):
+        deadlines_by_application[round_.application_id] = CaseDeadline(
+            "Bereds", round_.by_when, ours=False
+        )
+    for row in list_waiting_applications(session):
         if row.answered_at is not None:
-            found[row.application_id] = CaseDeadline("Granska svaret")
+            deadlines_by_application[row.application_id] = CaseDeadline("Granska svaret")
         elif row.number is not None:
-            found[row.application_id] = CaseDeadline("Svar", row.due_on, ours=False)
+            deadlines_by_application[row.application_id] = CaseDeadline(
+                "Svar", row.due_on, ours=False
+            )
         elif row.state is ApplicationState.SUBMITTED:
-            found[row.application_id] = CaseDeadline("Registrera", _to_register(row).due)
-    return {case_id: found[one] for one, case_id in cases_of(session, found) if case_id}
+            deadlines_by_application[row.application_id] = CaseDeadline(
+                "Registrera", _build_register_task(row).due
+            )
+    return {
+        case_id: deadlines_by_application[application_id]
+        for application_id, case_id in list_case_ids(session, deadlines_by_application)
+        if case_id
+    }

@@ -22,31 +22,37 @@ from app.funding.applications.domain import (
     CompletionState,
     DecisionKind,
 )
-from app.funding.applications.domain.budget import budget_of
-from app.funding.applications.domain.differences import shown
+from app.funding.applications.domain.budget import read_budget
+from app.funding.applications.domain.differences import format_answers
 from app.funding.applications.domain.form import BUDGET, CONTACT_ROLES, Content
 from app.funding.applications.domain.tailoring import FILES, Start
 from app.funding.applications.models import Application, CompletionRequest
 from app.funding.applying.domain.checks import PARTIES_CODE
-from app.funding.applying.domain.completions import every_title, titles
+from app.funding.applying.domain.completions import map_all_section_titles, map_section_titles
 from app.funding.applying.services import submissions
-from app.funding.casework.domain.journey import NextStepFacts, Viewpoint, Way, next_steps, steps
+from app.funding.casework.domain.journey import (
+    NextStepFacts,
+    ProgressFacts,
+    Viewpoint,
+    build_office_steps,
+    list_next_steps,
+)
 from app.funding.casework.queries import workspace as workspace_queries
-from app.funding.casework.queries.workspace import Handled
+from app.funding.casework.queries.workspace import HandlingProgress
 from app.funding.casework.routes.applicant_page import (
     STATE_MARKS,
-    applicant_page,
-    people,
-    question_rows,
+    build_collaborator_rows,
+    build_question_rows,
+    render_applicant_page,
 )
 from app.funding.initiatives import routes as initiative_routes
 from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.services import opinions
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.domain import Ruling, in_full, in_short
+from app.funding.rulings.domain import Ruling, get_full_amounts, summarize_ruling
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.services import proposals
-from app.funding.rulings.services.proposals import worded
+from app.funding.rulings.services.proposals import compose_stored_clauses
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import PanelLink
@@ -64,9 +70,11 @@ if TYPE_CHECKING:
 _BREAK = ("Överenskommelse", "Överens\u00adkommelse")  # where the longest word may be broken
 
 
-def _steps(application: Application, access: Access, progress: Handled) -> list[Step]:
-    made = steps(
-        Way(
+def _build_step_rows(
+    application: Application, access: Access, progress: HandlingProgress
+) -> list[Step]:
+    office_steps = build_office_steps(
+        ProgressFacts(
             state=application.state,
             begun_on=clock.local_date(application.created_at),
             taken=progress.taken,
@@ -77,32 +85,41 @@ def _steps(application: Application, access: Access, progress: Handled) -> list[
             completion_open=access.completion_open,
         )
     )
-    return [replace(step, label=step.label.replace(*_BREAK)) for step in made]
+    return [replace(step, label=step.label.replace(*_BREAK)) for step in office_steps]
 
 
-def _next(
+def _build_next_step_links(
     session: Session,
     application: Application,
     access: Access,
-    progress: Handled,
-    asked: Sequence[CompletionRequest],
+    progress: HandlingProgress,
+    completion_requests: Sequence[CompletionRequest],
 ) -> list[dict[str, object]]:
     """Build links for the next step and its alternatives, as far as the user is allowed."""
-    waiting, unread = _open(asked), _unread(asked)
-    viewpoint = _viewpoint(require_actor(), access)
+    open_completion, unread_completion = (
+        _find_open_completion(completion_requests),
+        _find_unread_completion(completion_requests),
+    )
+    viewpoint = _get_viewpoint(require_actor(), access)
     today = clock.today()
-    is_prepared = application.state is ApplicationState.IN_PREPARATION
-    latest = preparation_queries.standing(session, application.id) if is_prepared else None
+    is_in_preparation = application.state is ApplicationState.IN_PREPARATION
+    latest = (
+        preparation_queries.find_latest_round(session, application.id)
+        if is_in_preparation
+        else None
+    )
     open_round = latest if latest and latest.open else None
-    standing = NextStepFacts(
+    facts = NextStepFacts(
         state=application.state,
         completion_open=access.completion_open,
-        answer_unread=unread is not None,
+        answer_unread=unread_completion is not None,
         on_paper=application.on_paper,
         opinion_waits=viewpoint is Viewpoint.GROUP
         and any(
             row.waits and row.application_id == application.id
-            for row in preparation_queries.asked_of(session, require_actor().person_id, today)
+            for row in preparation_queries.list_requested_opinions(
+                session, require_actor().person_id, today
+            )
         ),
         round_open=open_round is not None,
         awaits_group=open_round is not None
@@ -117,19 +134,19 @@ def _next(
         agreement=progress.agreement,
     )
     numbers = {
-        "applications.completion": waiting.number if waiting else None,
-        "applications.difference": unread.answer_number if unread else None,
+        "applications.completion": open_completion.number if open_completion else None,
+        "applications.difference": unread_completion.answer_number if unread_completion else None,
     }
-    found = []
-    for step in next_steps(standing, viewpoint):
+    links = []
+    for step in list_next_steps(facts, viewpoint):
         number = numbers.get(step.endpoint)
         href = url_if_allowed(step.endpoint, access, application_id=application.id, number=number)
         if href:
-            found.append({"label": step.label, "href": href, "text": step.text, "post": step.post})
-    return found
+            links.append({"label": step.label, "href": href, "text": step.text, "post": step.post})
+    return links
 
 
-def _viewpoint(actor: Actor, access: Access) -> Viewpoint:
+def _get_viewpoint(actor: Actor, access: Access) -> Viewpoint:
     if actor.may(policies.HANDLE_APPLICATION, access):
         return Viewpoint.OFFICE
     if access.on_paper and actor.may(policies.WRITE_APPLICATION, access):
@@ -137,26 +154,47 @@ def _viewpoint(actor: Actor, access: Access) -> Viewpoint:
     return Viewpoint.GROUP if actor.may(policies.GIVE_OPINION, access) else Viewpoint.READER
 
 
-def _unread(asked: Sequence[CompletionRequest]) -> CompletionRequest | None:
+def _find_unread_completion(
+    completion_requests: Sequence[CompletionRequest],
+) -> CompletionRequest | None:
     """Return the latest answer that the office has not looked at."""
-    return next((one for one in asked if one.answered_at and not one.read_at), None)
+    return next(
+        (
+            completion
+            for completion in completion_requests
+            if completion.answered_at and not completion.read_at
+        ),
+        None,
+    )
 
 
-def _open(asked: Sequence[CompletionRequest]) -> CompletionRequest | None:
-    return next((one for one in asked if one.state is CompletionState.OPEN), None)
+def _find_open_completion(
+    completion_requests: Sequence[CompletionRequest],
+) -> CompletionRequest | None:
+    return next(
+        (
+            completion
+            for completion in completion_requests
+            if completion.state is CompletionState.OPEN
+        ),
+        None,
+    )
 
 
-def _missing(
-    application: Application, access: Access, content: Content, asked: Sequence[CompletionRequest]
+def _iter_attention_items(
+    application: Application,
+    access: Access,
+    content: Content,
+    completion_requests: Sequence[CompletionRequest],
 ) -> Iterator[dict[str, str]]:
     """Yield what is awaited or overdue, then the application's own problems."""
     today = clock.today()
-    if waiting := _open(asked):
-        late = waiting.due_on < today
-        word = "skulle ha kommit" if late else "väntas"
-        values = {"application_id": application.id, "number": waiting.number}
+    if open_completion := _find_open_completion(completion_requests):
+        late = open_completion.due_on < today
+        verb = "skulle ha kommit" if late else "väntas"
+        values = {"application_id": application.id, "number": open_completion.number}
         yield {
-            "text": f"Kompletteringen {word} senast {waiting.due_on.isoformat()}",
+            "text": f"Kompletteringen {verb} senast {open_completion.due_on.isoformat()}",
             "href": url_if_allowed("applications.completion", access, **values),
             "kind": "late" if late else "warning",
         }
@@ -165,124 +203,140 @@ def _missing(
         if today > last_day:
             text = f"Ansökan skulle ha registrerats senast {last_day.isoformat()}"
             yield {"text": text, "href": "", "kind": "late"}
-    yield from _lacks(application, access, content)
+    yield from _iter_problem_links(application, access, content)
 
 
-def _lacks(application: Application, access: Access, content: Content) -> Iterator[dict[str, str]]:
+def _iter_problem_links(
+    application: Application, access: Access, content: Content
+) -> Iterator[dict[str, str]]:
     """Yield the application's problems, each linked to where it is read or edited."""
-    known = titles(application.form)
-    for lack in submissions.lacks_of(db.session(), application, content):
-        if lack.code == PARTIES_CODE and application.parties_override:
+    title_by_key = map_section_titles(application.form)
+    for problem in submissions.list_problems(db.session(), application, content):
+        if problem.code == PARTIES_CODE and application.parties_override:
             continue
-        place = "#bilagor" if lack.section == FILES else f"#del-{lack.section}"
-        if lack.section != FILES and access.on_paper and access.opens(lack.section):
-            place = url_if_allowed(
-                "applications.section", access, application_id=application.id, key=lack.section
+        href = "#bilagor" if problem.section == FILES else f"#del-{problem.section}"
+        if problem.section != FILES and access.on_paper and access.can_edit_page(problem.section):
+            href = url_if_allowed(
+                "applications.section", access, application_id=application.id, key=problem.section
             )
         yield {
-            "text": f"{known[lack.section]}: {lack.text}",
-            "href": place,
-            "kind": "missing" if lack.level == "error" else "warning",
+            "text": f"{title_by_key[problem.section]}: {problem.text}",
+            "href": href,
+            "kind": "missing" if problem.level == "error" else "warning",
         }
 
 
-def application_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+def build_application_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Build the case page's panel that links to the case's application."""
-    found = queries.application_of_case(session, case.id)
-    if found is None or not actor.may(
-        policies.READ_APPLICATION, access := queries.access(session, found)
+    application = queries.find_application_for_case(session, case.id)
+    if application is None or not actor.may(
+        policies.READ_APPLICATION, access := queries.load_access(session, application)
     ):
         return CasePanel()
     link = PanelLink(
-        found.name or "Ansökan utan namn",
-        url_for("applications.workspace", application_id=found.id),
-        note=found.organisation,
-        state=_state(found, access)[1],
+        application.name or "Ansökan utan namn",
+        url_for("applications.workspace", application_id=application.id),
+        note=application.organisation,
+        state=_get_status(application, access)[1],
         kind="current",
     )
     return CasePanel("Ansökan", (link,))
 
 
-def preparation_panel(
+def render_preparation_panel(
     session: Session, application: Application, access: Access, actor: Actor
 ) -> Markup | None:
     """Render the latest round's opinions; None if there is none that the user may see."""
     if not actor.may(policies.READ_PREPARATION, access):
         return None
-    standing = preparation_queries.standing(session, application.id)
-    if standing is None:
+    preparation = preparation_queries.find_latest_round(session, application.id)
+    if preparation is None:
         return None
-    speaks = actor.may(policies.GIVE_OPINION, access)
+    can_give_opinion = actor.may(policies.GIVE_OPINION, access)
     return ui.render_partial(
         "funding/casework/_preparation_panel.html",
         application=application,
-        standing=standing,
-        visible=opinions.may_see(session, actor=actor, access=access, round_=standing),
-        own=preparation_queries.own_opinions(session, standing, actor.person_id) if speaks else (),
+        standing=preparation,
+        visible=opinions.can_see_round_opinions(
+            session, actor=actor, access=access, round_=preparation
+        ),
+        own=preparation_queries.list_own_opinions(session, preparation, actor.person_id)
+        if can_give_opinion
+        else (),
     )
 
 
-def board_panel(
+def render_board_panel(
     session: Session, application: Application, access: Access, actor: Actor
 ) -> Markup | None:
     """Render the panel with proposal, agenda, decision, letter and agreement."""
-    known = {*proposals.PROPOSABLE, ApplicationState.DECIDED, ApplicationState.CLOSED}
-    if application.state not in known or not actor.may(policies.READ_PREPARATION, access):
+    visible_states = {*proposals.PROPOSABLE, ApplicationState.DECIDED, ApplicationState.CLOSED}
+    if application.state not in visible_states or not actor.may(policies.READ_PREPARATION, access):
         return None
-    row = ruling_queries.proposal(session, application.id)
-    in_effect, paragraph = ruling_queries.effect(session, application.id) or (None, None)
-    ruling = ruling_queries.ruling_of(row) if row else None
+    proposal = ruling_queries.find_proposal(session, application.id)
+    in_effect, paragraph = ruling_queries.find_decision_with_paragraph(session, application.id) or (
+        None,
+        None,
+    )
+    ruling = ruling_queries.read_ruling(proposal) if proposal else None
     sees_money = actor.may(policies.SEE_MONEY)
     if ruling is None and sees_money:  # the frame is shown as if all were granted
         ruling = Ruling(
-            DecisionKind.GRANT, in_full(ruling_queries.lines_of(session, application.id))
+            DecisionKind.GRANT,
+            get_full_amounts(ruling_queries.list_applied_lines(session, application.id)),
         )
     on_agenda = application.state is ApplicationState.ON_AGENDA
     return ui.render_partial(
         "funding/casework/_board_panel.html",
         application=application,
-        place=_decided_at(session, application, actor),
+        place=_find_decision_url(session, application, actor),
         handles=actor.may(policies.HANDLE_APPLICATION, access),
-        proposed=worded(session, application, row),
-        row=row,
+        proposed=compose_stored_clauses(session, application, proposal),
+        row=proposal,
         in_effect=in_effect,
         paragraph=paragraph,
         clauses=ruling_queries.get_clauses(in_effect, paragraph) if in_effect and paragraph else (),
-        standing=proposals.standing_on(session, application)[:1] if on_agenda else (),
+        standing=proposals.list_meetings_with_case(session, application)[:1] if on_agenda else (),
         begun=on_agenda and proposals.meeting_has_begun(session, application),
-        waiting=ruling_queries.waiting_paragraph(session, application) if on_agenda else None,
-        letter=ruling_queries.letter(session, in_effect.id) if in_effect else None,
-        agreement=agreement_queries.agreement(session, application.id),
+        waiting=ruling_queries.find_paragraph_awaiting_ruling(session, application)
+        if on_agenda
+        else None,
+        letter=ruling_queries.find_letter(session, in_effect.id) if in_effect else None,
+        agreement=agreement_queries.find_agreement(session, application.id),
         granting=application.outcome in GRANTED and not application.declined_on,
-        earlier=queries.chain(session, application)[1:],
-        otherwise=queries.asked_changes(session, application),
-        frame=frame_queries.room(session, application=application, ruling=ruling)
+        earlier=queries.list_application_chain(session, application)[1:],
+        otherwise=queries.list_requested_changes(session, application),
+        frame=frame_queries.load_frame_years(session, application=application, ruling=ruling)
         if sees_money
         else (),
     )
 
 
-def matter_panel(session: Session, case_id: int, actor: Actor) -> CasePanel:
+def build_matter_panel(session: Session, case_id: int, actor: Actor) -> CasePanel:
     """Build the application links shown beside a case on an agenda and in the minutes."""
-    application = queries.application_of_case(session, case_id)
+    application = queries.find_application_for_case(session, case_id)
     if application is None:
         return CasePanel()
-    access = queries.access(session, application)
+    access = queries.load_access(session, application)
     if not actor.may(policies.READ_PREPARATION, access):
         return CasePanel()
     name = f"{application.name}, {application.organisation}"
     links = [PanelLink(name, url_for("applications.workspace", application_id=application.id))]
     if actor.may(policies.HANDLE_APPLICATION, access):
-        links += _for_the_office(session, application)
+        links += _build_office_links(session, application)
     return CasePanel(application.about, tuple(links))
 
 
-def _for_the_office(session: Session, application: Application) -> list[PanelLink]:
-    row = ruling_queries.proposal(session, application.id)
+def _build_office_links(session: Session, application: Application) -> list[PanelLink]:
+    proposal = ruling_queries.find_proposal(session, application.id)
     links = []
-    if row is not None:
+    if proposal is not None:
         href = url_for("applications.proposal", application_id=application.id)
-        links.append(PanelLink("Förslaget", href, note=in_short(ruling_queries.ruling_of(row))))
+        links.append(
+            PanelLink(
+                "Förslaget", href, note=summarize_ruling(ruling_queries.read_ruling(proposal))
+            )
+        )
     return links
 
 
@@ -294,50 +348,60 @@ _MARKS = {**STATE_MARKS, ApplicationState.DISMISSED: "rejected"}
 def workspace(application_id: int) -> ViewResponse:
     """Show one application: the applicant's page to its writers, the workspace to others."""
     session, actor = db.session(), require_actor()
-    found = queries.application(session, application_id)
+    application = queries.get_application(session, application_id)
     # An imported grant has no page of its own; use the initiative's.
-    if found.moved_in and (link := initiative_routes.initiative_link(session, found.id, actor)):
+    if application.moved_in and (
+        link := initiative_routes.build_initiative_link(session, application.id, actor)
+    ):
         return make_response(redirect(link.href))
-    found, access = routes.opened(application_id, policies.READ_APPLICATION)
-    office = actor.may(policies.HANDLE_APPLICATION, access)
-    if actor.person_id in {*access.parts, *access.former} and not office:
-        return applicant_page(session, found, access, actor)
-    content = queries.counting_answers(session, found.id)
-    asked = queries.completion_requests(session, found.id)
-    progress = workspace_queries.handled(session, found)
-    budget = budget_of(content.get(BUDGET))
-    pending = found.state in domain.PENDING
-    whose = (session, found, access, actor)
+    application, access = routes.get_application_or_404(application_id, policies.READ_APPLICATION)
+    can_handle = actor.may(policies.HANDLE_APPLICATION, access)
+    if actor.person_id in {*access.parts, *access.former} and not can_handle:
+        return render_applicant_page(session, application, access, actor)
+    content = queries.get_effective_answers(session, application.id)
+    completion_requests = queries.list_completion_requests(session, application.id)
+    progress = workspace_queries.load_handling_progress(session, application)
+    budget = read_budget(content.get(BUDGET))
+    is_pending = application.state in domain.PENDING
+    panel_args = (session, application, access, actor)
     return render_template(
         "funding/casework/workspace.html",
-        application=found,
-        office=office,
-        pending=pending,
-        is_idea=pending and not access.completion_open and found.form.start is Start.IDEA,
-        undecided=pending or found.state is ApplicationState.ON_AGENDA,
-        state=_state(found, access),
-        steps=_steps(found, access, progress),
-        next=_next(session, found, access, progress, asked),
-        missing=list(_missing(found, access, content, asked)) if office and pending else None,
-        initiative=initiative_routes.initiative_link(session, found.extends_id or found.id, actor),
-        short=_short(found, content, _decided_at(session, found, actor)),
-        comparison=ruling_queries.comparison(session, found),
+        application=application,
+        office=can_handle,
+        pending=is_pending,
+        is_idea=is_pending and not access.completion_open and application.form.start is Start.IDEA,
+        undecided=is_pending or application.state is ApplicationState.ON_AGENDA,
+        state=_get_status(application, access),
+        steps=_build_step_rows(application, access, progress),
+        next=_build_next_step_links(session, application, access, progress, completion_requests),
+        missing=list(_iter_attention_items(application, access, content, completion_requests))
+        if can_handle and is_pending
+        else None,
+        initiative=initiative_routes.build_initiative_link(
+            session, application.extends_id or application.id, actor
+        ),
+        short=_build_summary_rows(
+            application, content, _find_decision_url(session, application, actor)
+        ),
+        comparison=ruling_queries.build_comparison(session, application),
         reason=content.get("change", {}).get("reason"),
         years=sorted(budget.applied.items()),
         applied_ore=budget.total_applied,
-        sections=shown(found.form, content),
-        files=_files(session, found, access),
-        submissions=queries.submissions(session, found.id),
-        requests=_requests(found, asked),
-        questions=question_rows(session, found.id) if office else (),
-        contacts=_contacts(content),
-        writers=people(session, found.id),
-        panels=(preparation_panel(*whose), board_panel(*whose)),
-        entries=workspace_queries.events(session, found.id),
+        sections=format_answers(application.form, content),
+        files=_build_file_rows(session, application, access),
+        submissions=queries.list_submissions(session, application.id),
+        requests=_build_completion_rows(application, completion_requests),
+        questions=build_question_rows(session, application.id) if can_handle else (),
+        contacts=_build_contact_rows(content),
+        writers=build_collaborator_rows(session, application.id),
+        panels=(render_preparation_panel(*panel_args), render_board_panel(*panel_args)),
+        entries=workspace_queries.list_events(session, application.id),
     )
 
 
-def _files(session: Session, application: Application, access: Access) -> list[dict[str, str]]:
+def _build_file_rows(
+    session: Session, application: Application, access: Access
+) -> list[dict[str, str]]:
     return [
         {
             "href": url_for("applications.file", application_id=application.id, file_id=file.id),
@@ -345,24 +409,24 @@ def _files(session: Session, application: Application, access: Access) -> list[d
             "note": f"{file.file_version.filename}, {format_size(file.file_version.size)}",
             "when": ui.iso_date(file.added_at),
         }
-        for file in queries.counting_files(session, access)
+        for file in queries.list_effective_attachments(session, access)
     ]
 
 
-def _state(application: Application, access: Access) -> tuple[str, str]:
+def _get_status(application: Application, access: Access) -> tuple[str, str]:
     """Return the application's status as (icon, label)."""
     mark = _MARKS.get(application.state, "current")
     if application.declined_on:
         return "skipped", domain.DECLINED_WORD
     if application.outcome is not None:
-        word = domain.OUTCOME_WORDS[application.outcome]
-        return mark if application.outcome in GRANTED else "rejected", word
+        label = domain.OUTCOME_WORDS[application.outcome]
+        return mark if application.outcome in GRANTED else "rejected", label
     if access.completion_open and application.state in domain.PENDING:
         return "warning", "Väntar på komplettering"
     return mark, domain.OFFICE_WORDS[application.state]
 
 
-def _decided_at(session: Session, application: Application, actor: Actor) -> str:
+def _find_decision_url(session: Session, application: Application, actor: Actor) -> str:
     """Return the URL where the user can read the deciding §; empty if there is none."""
     if application.decision_record_id is None:
         return ""
@@ -370,10 +434,12 @@ def _decided_at(session: Session, application: Application, actor: Actor) -> str
     return map_decision_urls(session, actor, [cited]).get(cited, "")
 
 
-def _short(application: Application, content: Content, place: str) -> list[tuple[str, str]]:
+def _build_summary_rows(
+    application: Application, content: Content, decision_url: str
+) -> list[tuple[str, str]]:
     """Build (label, text) rows summarising who applies for what."""
     initiative, parties = content.get("initiative") or {}, content.get("parties") or {}
-    rows = parties.get("parties") or ()
+    party_rows = parties.get("parties") or ()
     return [
         ("Sökande", application.applicant),
         ("Organisationsnummer", "" if application.topic else application.organisation_number),
@@ -381,13 +447,13 @@ def _short(application: Application, content: Content, place: str) -> list[tuple
         ("Inriktning", application.direction_words),
         ("Kommuner", ", ".join(initiative.get("municipalities") or ())),
         ("Insatsägare", "" if application.topic else parties.get("owner") or ""),
-        ("Samverkande parter", ", ".join(row.get("name") or "" for row in rows)),
+        ("Samverkande parter", ", ".join(row.get("name") or "" for row in party_rows)),
         ("Undantag från partskravet", application.parties_override),
-        ("Beviljat", _granted(application, place)),
+        ("Beviljat", _format_granted(application, decision_url)),
     ]
 
 
-def _granted(application: Application, place: str) -> str:
+def _format_granted(application: Application, decision_url: str) -> str:
     """Summarise the granted amount with its §; empty until it is attested (rule DEC)."""
     if application.outcome is None:
         return ""
@@ -398,13 +464,17 @@ def _granted(application: Application, place: str) -> str:
     if application.applied_ore <= 0:
         amounts = "Som sökt" if application.outcome in GRANTED else "Nej"
     name = application.paragraph_label
-    linked = Markup('<a href="{}">{}</a>').format(place, name) if place else escape(name)
+    linked = (
+        Markup('<a href="{}">{}</a>').format(decision_url, name) if decision_url else escape(name)
+    )
     return Markup("{} ({}, {})").format(amounts, linked, ui.iso_date(application.decided_on))
 
 
-def _contacts(content: Content) -> list[dict[str, Any]]:
+def _build_contact_rows(content: Content) -> list[dict[str, Any]]:
     people = (content.get("contacts") or {}).get("people") or ()
-    return [{**one, "role": CONTACT_ROLES.get(one.get("role") or "", "")} for one in people]
+    return [
+        {**contact, "role": CONTACT_ROLES.get(contact.get("role") or "", "")} for contact in people
+    ]
 
 
 _REQUEST_WORDS = {
@@ -414,16 +484,18 @@ _REQUEST_WORDS = {
 }
 
 
-def _requests(application: Application, asked: Sequence[CompletionRequest]) -> list[dict[str, str]]:
-    known = every_title(application.form_version)
-    one: dict[str, Any] = {"application_id": application.id}
+def _build_completion_rows(
+    application: Application, completion_requests: Sequence[CompletionRequest]
+) -> list[dict[str, str]]:
+    title_by_key = map_all_section_titles(application.form_version)
+    url_args: dict[str, Any] = {"application_id": application.id}
     return [
         {
-            "href": url_for("applications.completion", **one, number=row.number),
+            "href": url_for("applications.completion", **url_args, number=row.number),
             "text": f"Begäran {row.number}, svar senast {row.due_on.isoformat()}",
-            "note": ", ".join(known[point.key] for point in row.points),
+            "note": ", ".join(title_by_key[point.key] for point in row.points),
             "kind": _REQUEST_WORDS[row.state][0],
             "state": _REQUEST_WORDS[row.state][1],
         }
-        for row in asked
+        for row in completion_requests
     ]

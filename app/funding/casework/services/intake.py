@@ -7,13 +7,18 @@ from app.association.register.domain import CaseState, RecordDirection
 from app.funding.applications import domain, notifications, queries, services
 from app.funding.applications.models import Application
 from app.funding.applications.notifications import get_screening_place
-from app.funding.applications.services import advance, note, put_in_case, refuse_personal_numbers
+from app.funding.applications.services import (
+    advance_application,
+    record_audit,
+    register_in_case,
+    require_no_personal_numbers,
+)
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.mail.templating import render_email
 
 
-def register(session: Session, *, actor: Actor, application_id: int) -> Application:
+def register_application(session: Session, *, actor: Actor, application_id: int) -> Application:
     """Register a submitted application, and give its case a responsible person (rule O1).
 
     The case has had its number since the submission; the actor becomes responsible if nobody is.
@@ -21,8 +26,10 @@ def register(session: Session, *, actor: Actor, application_id: int) -> Applicat
     Raises:
         DomainError: while a request for completion is open, or when it is registered already.
     """
-    application = queries.application_for_update(session, application_id)
-    advance(session, actor, application, domain.ApplicationEvent.REGISTER, "registrerade ansökan")
+    application = queries.get_application_for_update(session, application_id)
+    advance_application(
+        session, actor, application, domain.ApplicationEvent.REGISTER, "registrerade ansökan"
+    )
     case = application.case
     if case is not None and case.responsible_id is None:
         register_services.edit_case(
@@ -37,7 +44,9 @@ def register(session: Session, *, actor: Actor, application_id: int) -> Applicat
     return application
 
 
-def dismiss(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:
+def dismiss_application(
+    session: Session, *, actor: Actor, application_id: int, reason: str
+) -> Application:
     """Dismiss an application without a board decision, and e-mail the applicant why.
 
     The reason is registered in the case, which is closed; nothing is deleted (rule O7).
@@ -46,19 +55,23 @@ def dismiss(session: Session, *, actor: Actor, application_id: int, reason: str)
         DomainError: on ``reason`` when it is empty or holds a personnummer; from the board's
             agenda on.
     """
-    reason = _given(reason)
-    application = queries.application_for_update(session, application_id)
-    refuse_personal_numbers(
+    reason = _require_reason(reason)
+    application = queries.get_application_for_update(session, application_id)
+    require_no_personal_numbers(
         session, get_screening_place(application), services.IN_LETTER, reason=reason
     )
-    sentence = f"avskrev ansökan: {reason}"
-    advance(session, actor, application, domain.ApplicationEvent.DISMISS, sentence, reason=reason)
-    if waiting := queries.open_request(session, application.id):
-        sentence = "tog tillbaka begäran om komplettering"
-        services.advance_request(session, actor, waiting, domain.CompletionEvent.WITHDRAW, sentence)
+    log_text = f"avskrev ansökan: {reason}"
+    advance_application(
+        session, actor, application, domain.ApplicationEvent.DISMISS, log_text, reason=reason
+    )
+    if open_completion := queries.find_open_completion_request(session, application.id):
+        log_text = "tog tillbaka begäran om komplettering"
+        services.advance_request(
+            session, actor, open_completion, domain.CompletionEvent.WITHDRAW, log_text
+        )
     application.reserved = False
-    told = f"Besked om att ansökan är avskriven: {reason}"
-    put_in_case(session, actor, application, RecordDirection.OUT, told)
+    record_text = f"Besked om att ansökan är avskriven: {reason}"
+    register_in_case(session, actor, application, RecordDirection.OUT, record_text)
     if application.case and application.case.state is CaseState.OPEN:
         register_services.close_case(session, actor=actor, case_id=application.case.id)
     email = render_email(
@@ -68,7 +81,7 @@ def dismiss(session: Session, *, actor: Actor, application_id: int, reason: str)
     return application
 
 
-def _given(reason: str) -> str:
+def _require_reason(reason: str) -> str:
     """Return the stripped reason; raise if it is empty."""
     if not reason.strip():
         raise DomainError("application.reason_missing", field="reason")
@@ -83,14 +96,14 @@ def set_reserved(
     Raises:
         DomainError: ``application.not_pending`` for one that is decided or has ended.
     """
-    application = queries.application_for_update(session, application_id)
+    application = queries.get_application_for_update(session, application_id)
     if application.state in domain.SETTLED | {domain.ApplicationState.DRAFT}:
         raise DomainError("application.not_pending")
     if application.reserved is not reserved:
         application.reserved = reserved
-        what = "reserverade" if reserved else "släppte reservationen av"
-        sentence = f"{what} det sökta beloppet i ramen"
-        note(session, actor, application, "reserve", sentence, reserved=reserved)
+        verb = "reserverade" if reserved else "släppte reservationen av"
+        log_text = f"{verb} det sökta beloppet i ramen"
+        record_audit(session, actor, application, "reserve", log_text, reserved=reserved)
     return application
 
 
@@ -103,11 +116,11 @@ def override_parties(
         DomainError: on ``reason`` when it is empty; ``application.not_pending`` for one that is
             decided or has ended.
     """
-    reason = _given(reason)
-    application = queries.application_for_update(session, application_id)
+    reason = _require_reason(reason)
+    application = queries.get_application_for_update(session, application_id)
     if application.state in domain.SETTLED:
         raise DomainError("application.not_pending")
     application.parties_override = reason
-    sentence = f"godtog att bara ett slags part deltar: {reason}"
-    note(session, actor, application, "override_parties", sentence, reason=reason)
+    log_text = f"godtog att bara ett slags part deltar: {reason}"
+    record_audit(session, actor, application, "override_parties", log_text, reason=reason)
     return application

@@ -15,7 +15,7 @@ from app.funding.applications import notifications, queries, services
 from app.funding.applications.domain import OpinionState, WriterPart
 from app.funding.applications.models import Application, CompletionRequest, Preparation
 from app.funding.applications.notifications import build_application_path, build_application_url
-from app.funding.applying.services.completions import letter_of
+from app.funding.applying.services.completions import build_email_content
 from app.funding.casework.queries import reminders
 from app.funding.preparation import queries as preparation_queries
 from app.funding.preparation.services import links
@@ -34,165 +34,175 @@ _AGREEMENT_DAYS = (0, 14)
 def awaited(session: Session, today: date) -> list[Awaited]:
     """List the outstanding completions, opinions, drafts and signatures to remind about."""
     return [
-        *_completions(session),
-        *_opinions(session),
-        *_drafts(session, today),
-        *_agreements(session),
+        *_iter_awaited_completions(session),
+        *_iter_awaited_opinions(session),
+        *_iter_awaited_drafts(session, today),
+        *_iter_awaited_signatures(session),
     ]
 
 
-def _name(application: Application) -> str:
+def _get_display_name(application: Application) -> str:
     return application.name or "utan namn"
 
 
-def _letter(
+def _build_reminder(
     session: Session,
     application: Application,
     email: Email,
     *,
-    people: Iterable[tuple[str, str]] | None = None,
+    recipients: Iterable[tuple[str, str]] | None = None,
 ) -> ReminderEmail:
     """Build a reminder e-mail, masking personnummer since nobody reviews it before sending."""
-    if people is None:
-        people = (
-            (one.name, one.email) for one in notifications.list_recipients(session, application)
+    if recipients is None:
+        recipients = (
+            (recipient.name, recipient.email)
+            for recipient in notifications.list_recipients(session, application)
         )
-    text = services.masked(
+    text = services.mask_personal_numbers(
         session, email.text, place=notifications.get_screening_place(application)
     )
-    return ReminderEmail(list(people), replace(email, text=text))
+    return ReminderEmail(list(recipients), replace(email, text=text))
 
 
-def _writers(
+def _list_collaborator_addresses(
     session: Session, application: Application, *parts: WriterPart
 ) -> list[tuple[str, str]]:
     return [
-        (one.person.name, one.person.email or "")
-        for one in queries.collaborators(session, application.id)
-        if one.part in parts
+        (collaborator.person.name, collaborator.person.email or "")
+        for collaborator in queries.list_collaborators(session, application.id)
+        if collaborator.part in parts
     ]
 
 
-def _completions(session: Session) -> Iterator[Awaited]:
-    for found in reminders.open_requests(session):
+def _iter_awaited_completions(session: Session) -> Iterator[Awaited]:
+    for completion in reminders.list_open_completion_requests(session):
         yield Awaited(
-            subject=found,
-            filed=found.application,
-            title=_name(found.application),
+            subject=completion,
+            filed=completion.application,
+            title=_get_display_name(completion.application),
             thing="kompletteringen",
-            who=found.application.organisation,
-            since=clock.local_date(found.reminded_at or found.sent_at),
-            due_on=found.due_on,
-            place=build_application_path(found.application, f"/komplettering/{found.number}"),
-            letter=partial(_completion_letter, session, found),
-            noted=partial(setattr, found, "reminded_at"),
+            who=completion.application.organisation,
+            since=clock.local_date(completion.reminded_at or completion.sent_at),
+            due_on=completion.due_on,
+            place=build_application_path(
+                completion.application, f"/komplettering/{completion.number}"
+            ),
+            letter=partial(_build_completion_reminder, session, completion),
+            noted=partial(setattr, completion, "reminded_at"),
         )
 
 
-def _completion_letter(session: Session, found: CompletionRequest, today: date) -> ReminderEmail:
-    application = found.application
+def _build_completion_reminder(
+    session: Session, completion: CompletionRequest, today: date
+) -> ReminderEmail:
+    application = completion.application
     email = render_email(
         "funding/casework/email/completion_reminder.txt",
-        name=_name(application),
-        request=letter_of(found),
-        is_late=today > found.due_on,
+        name=_get_display_name(application),
+        request=build_email_content(completion),
+        is_late=today > completion.due_on,
     )
-    return _letter(session, application, email)
+    return _build_reminder(session, application, email)
 
 
-def _opinions(session: Session) -> Iterator[Awaited]:
+def _iter_awaited_opinions(session: Session) -> Iterator[Awaited]:
     """Yield each round with a last day in which somebody has not given an opinion (rule PREP)."""
-    for found in preparation_queries.open_rounds(session):
-        due_on = found.by_when
-        silent = {
-            one.member_organisation_id: one.organisation
-            for one in found.opinions
-            if one.state is OpinionState.OPEN
+    for preparation in preparation_queries.list_open_rounds(session):
+        due_on = preparation.by_when
+        unanswered_members = {
+            opinion.member_organisation_id: opinion.organisation
+            for opinion in preparation.opinions
+            if opinion.state is OpinionState.OPEN
         }
-        if due_on and silent and not found.meeting_only and found.position is None:
+        if (
+            due_on
+            and unanswered_members
+            and not preparation.meeting_only
+            and preparation.position is None
+        ):
             yield Awaited(
-                subject=found,
-                title=_name(found.application),
+                subject=preparation,
+                title=_get_display_name(preparation.application),
                 thing="yttrandet",
-                who=", ".join(silent.values()),
-                since=clock.local_date(found.assigned_at),
+                who=", ".join(unanswered_members.values()),
+                since=clock.local_date(preparation.assigned_at),
                 due_on=due_on,
-                place=build_application_path(found.application, "/beredning"),
-                letter=partial(_opinion_letter, session, found, due_on),
+                place=build_application_path(preparation.application, "/beredning"),
+                letter=partial(_build_opinion_reminder, session, preparation, due_on),
             )
 
 
-def _opinion_letter(
+def _build_opinion_reminder(
     session: Session, round_: Preparation, due_on: date, today: date
 ) -> ReminderEmail:
     application = round_.application
     email = render_email(
         "funding/casework/email/opinion_reminder.txt",
-        name=_name(application),
+        name=_get_display_name(application),
         due_on=due_on,
         is_late=today > due_on,
     )
     seats = links.list_unanswered_seats(session, round_)
-    letter = _letter(
-        session, application, email, people=[(seat.name, seat.email) for seat in seats]
+    reminder = _build_reminder(
+        session, application, email, recipients=[(seat.name, seat.email) for seat in seats]
     )
-    personal = {seat.email.lower(): links.issue_link(session, round_, seat) for seat in seats}
-    return replace(letter, personal=personal)
+    link_by_email = {seat.email.lower(): links.issue_link(session, round_, seat) for seat in seats}
+    return replace(reminder, personal=link_by_email)
 
 
-def _drafts(session: Session, today: date) -> Iterator[Awaited]:
-    for found, last_day in reminders.closing_drafts(session, today):
+def _iter_awaited_drafts(session: Session, today: date) -> Iterator[Awaited]:
+    for draft, last_day in reminders.list_closing_drafts(session, today):
         yield Awaited(
-            subject=found,
-            title=_name(found),
+            subject=draft,
+            title=_get_display_name(draft),
             thing="att skicka in ansökan",
-            who=found.organisation or "Den sökande",
-            since=clock.local_date(found.created_at),
+            who=draft.organisation or "Den sökande",
+            since=clock.local_date(draft.created_at),
             due_on=last_day,
             days=_DRAFT_DAYS,
-            letter=partial(_draft_letter, session, found, last_day),
+            letter=partial(_build_draft_reminder, session, draft, last_day),
         )
 
 
-def _draft_letter(
-    session: Session, found: Application, last_day: date, _today: date
+def _build_draft_reminder(
+    session: Session, draft: Application, last_day: date, _today: date
 ) -> ReminderEmail:
     email = render_email(
         "funding/casework/email/draft_reminder.txt",
-        name=_name(found),
+        name=_get_display_name(draft),
         last_day=last_day,
-        link=build_application_url(found),
+        link=build_application_url(draft),
     )
-    writers = _writers(session, found, WriterPart.SUBMIT, WriterPart.WRITE)
-    return _letter(session, found, email, people=writers)
+    writers = _list_collaborator_addresses(session, draft, WriterPart.SUBMIT, WriterPart.WRITE)
+    return _build_reminder(session, draft, email, recipients=writers)
 
 
-def _agreements(session: Session) -> Iterator[Awaited]:
+def _iter_awaited_signatures(session: Session) -> Iterator[Awaited]:
     """Yield the agreements that the owner must sign before the initiative begins (rule AGR)."""
-    for found, offered_at in reminders.unsigned_agreements(session):
+    for agreement, offered_at in reminders.list_unsigned_agreements(session):
         offered_on = clock.local_date(offered_at)
         yield Awaited(
-            subject=found,
-            filed=found.application,
-            title=_name(found.application),
+            subject=agreement,
+            filed=agreement.application,
+            title=_get_display_name(agreement.application),
             thing="att underteckna överenskommelsen",
-            who=found.application.organisation,
+            who=agreement.application.organisation,
             since=offered_on,
             due_on=offered_on + _AGREEMENT_TIME,
             days=_AGREEMENT_DAYS,
-            place=build_application_path(found.application, "/overenskommelse"),
-            letter=partial(_agreement_letter, session, found, offered_on),
+            place=build_application_path(agreement.application, "/overenskommelse"),
+            letter=partial(_build_agreement_reminder, session, agreement, offered_on),
         )
 
 
-def _agreement_letter(
-    session: Session, found: Agreement, offered_on: date, _today: date
+def _build_agreement_reminder(
+    session: Session, agreement: Agreement, offered_on: date, _today: date
 ) -> ReminderEmail:
-    application = found.application
+    application = agreement.application
     email = render_email(
         "funding/casework/email/agreement_reminder.txt",
-        name=_name(application),
+        name=_get_display_name(application),
         offered_on=offered_on,
         link=build_application_url(application, "/overenskommelse/las"),
     )
-    return _letter(session, application, email)
+    return _build_reminder(session, application, email)

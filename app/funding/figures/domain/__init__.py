@@ -113,14 +113,17 @@ class BreakdownChoice:
 
 
 UNKNOWN = {
-    one.key: one
-    for one in (
+    choice.key: choice
+    for choice in (
         BreakdownChoice("unknown_reason", Listing.REASON, "Okänd"),
         BreakdownChoice("unknown_referrer", Listing.REFERRER, "Okänd"),
     )
 }
-_USUAL = (
-    *(BreakdownChoice(one.value, Listing.REASON, word, one) for one, word in COMMON_WORDS.items()),
+_DEFAULT_CHOICES = (
+    *(
+        BreakdownChoice(common.value, Listing.REASON, word, common)
+        for common, word in COMMON_WORDS.items()
+    ),
     BreakdownChoice("af", Listing.REFERRER, "Arbetsförmedlingen"),
     BreakdownChoice("fk", Listing.REFERRER, "Försäkringskassan"),
     BreakdownChoice("municipality", Listing.REFERRER, "Kommunen"),
@@ -129,14 +132,20 @@ _USUAL = (
 )
 
 
-def with_usual(own: Iterable[BreakdownChoice]) -> list[BreakdownChoice]:
+def merge_with_default_choices(custom_choices: Iterable[BreakdownChoice]) -> list[BreakdownChoice]:
     """Merge the association's own and edited breakdowns with the defaults and "Okänd"."""
-    return list({one.key: one for one in (*_USUAL, *own, *UNKNOWN.values())}.values())
+    return list(
+        {
+            choice.key: choice for choice in (*_DEFAULT_CHOICES, *custom_choices, *UNKNOWN.values())
+        }.values()
+    )
 
 
-def keys_of(choices: Iterable[BreakdownChoice], classes: Collection[Common]) -> set[str]:
+def get_keys_in_classes(
+    choices: Iterable[BreakdownChoice], classes: Collection[Common]
+) -> set[str]:
     """Return the keys of the reasons that belong to any of the standard classes."""
-    return {one.key for one in choices if one.common in classes}
+    return {choice.key for choice in choices if choice.common in classes}
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,23 +160,23 @@ class FigureCount:
     breakdown: str = ""
 
 
-def total(
+def sum_figures(
     counts: Iterable[FigureCount],
     *measures: Measure,
     gender: Gender | None = None,
-    among: Collection[str] | None = None,
+    breakdowns: Collection[str] | None = None,
 ) -> int:
     """Sum the figures of some measures, optionally for one gender or some breakdowns."""
     return sum(
-        one.value
-        for one in counts
-        if one.measure in measures
-        and gender in {None, one.gender}
-        and (among is None or one.breakdown in among)
+        count.value
+        for count in counts
+        if count.measure in measures
+        and gender in {None, count.gender}
+        and (breakdowns is None or count.breakdown in breakdowns)
     )
 
 
-def ongoing(counts: Collection[FigureCount], gender: Gender | None = None) -> int:
+def count_ongoing(counts: Collection[FigureCount], gender: Gender | None = None) -> int:
     """Count the participants who have joined and not ended (rule FLOW)."""
-    came = total(counts, Measure.CARRIED, Measure.NEW, gender=gender)
-    return came - total(counts, Measure.ENDED, gender=gender)
+    joined = sum_figures(counts, Measure.CARRIED, Measure.NEW, gender=gender)
+    return joined - sum_figures(counts, Measure.ENDED, gender=gender)

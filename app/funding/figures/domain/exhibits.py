@@ -7,7 +7,7 @@ from datetime import date
 from enum import StrEnum
 from typing import NamedTuple
 
-from app.funding.figures.domain.showing import HIDDEN, number
+from app.funding.figures.domain.display import HIDDEN, format_count
 
 _FIGURE = re.compile(r"[-–−+±\d\s,.]*(?:%|t?kr|av\s\d+)?|dolt")
 
@@ -36,9 +36,9 @@ class Cell:
 _EMPTY = Cell("")
 
 
-def count_cell(value: int | None) -> Cell:
+def build_count_cell(value: int | None) -> Cell:
     """Build the cell for a count; None is a hidden group."""
-    return Cell(number(value), value)
+    return Cell(format_count(value), value)
 
 
 class RowWeight(StrEnum):
@@ -84,8 +84,10 @@ class Table:
     @property
     def numeric(self) -> tuple[bool, ...]:
         """For each column after the labels, whether it holds numbers and so is right-aligned."""
-        rows = [self.cells_of(row) for row in self.rows]
-        return tuple(_are_numbers([row[at] for row in rows]) for at in range(len(self.columns) - 1))
+        rows = [self.get_padded_cells(row) for row in self.rows]
+        return tuple(
+            _are_numbers([row[index] for row in rows]) for index in range(len(self.columns) - 1)
+        )
 
     @property
     def shown(self) -> list[tuple[Row, list["Shown"]]]:
@@ -95,17 +97,17 @@ class Table:
             (
                 row,
                 [
-                    Shown(*at, one.text, one.href, one.mark)
-                    for at, one in zip(columns, self.cells_of(row), strict=True)
+                    Shown(*column, cell.text, cell.href, cell.mark)
+                    for column, cell in zip(columns, self.get_padded_cells(row), strict=True)
                 ],
             )
             for row in self.rows
         ]
 
-    def cells_of(self, row: Row) -> tuple[Cell, ...]:
+    def get_padded_cells(self, row: Row) -> tuple[Cell, ...]:
         """Return a cell for each column after the labels; those that the row lacks are empty."""
-        wanted = len(self.columns) - 1
-        return (row.cells + (_EMPTY,) * wanted)[:wanted]
+        column_count = len(self.columns) - 1
+        return (row.cells + (_EMPTY,) * column_count)[:column_count]
 
 
 class Shown(NamedTuple):
@@ -135,13 +137,13 @@ class Chart:
     @property
     def names(self) -> list[str]:
         """The name of each series."""
-        return [self.table.columns[place + 1] for place in self.series]
+        return [self.table.columns[index + 1] for index in self.series]
 
-    def drawn(self, row: Row) -> list[Cell]:
+    def get_series_cells(self, row: Row) -> list[Cell]:
         """Return a cell for each series; none for a row that has no bars."""
         if row.weight is not RowWeight.PLAIN:
             return []
-        return [self.table.cells_of(row)[place] for place in self.series]
+        return [self.table.get_padded_cells(row)[index] for index in self.series]
 
     @property
     def spans(self) -> list[list[tuple[int, int]]]:
@@ -149,14 +151,14 @@ class Chart:
 
         Shares are drawn against the whole, and what is below zero goes to the left.
         """
-        rows = [self.drawn(row) for row in self.table.rows]
+        rows = [self.get_series_cells(row) for row in self.table.rows]
         cells = [cell for row in rows for cell in row]
-        whole = 100 if any(cell.unit is Unit.PER_CENT for cell in cells) else 0
-        values = [0, whole, *(cell.value or 0 for cell in cells)]
-        least, width = min(values), (max(values) - min(values)) or 1
+        full_scale = 100 if any(cell.unit is Unit.PER_CENT for cell in cells) else 0
+        values = [0, full_scale, *(cell.value or 0 for cell in cells)]
+        minimum, width = min(values), (max(values) - min(values)) or 1
 
         def span(value: int) -> tuple[int, int]:
-            return 100 * (min(value, 0) - least) // width, -(-100 * abs(value) // width)
+            return 100 * (min(value, 0) - minimum) // width, -(-100 * abs(value) // width)
 
         return [[span(cell.value or 0) for cell in row] for row in rows]
 
@@ -228,14 +230,14 @@ class WholeDocument:
         return len(self.chapters) == 1 and not (self.annexes or self.signers or self.cover)
 
 
-def as_annex(heading: str, chapters: Sequence[Chapter]) -> tuple[Chapter, ...]:
+def convert_to_annex(heading: str, chapters: Sequence[Chapter]) -> tuple[Chapter, ...]:
     """Return the chapters of a document of its own as one annex of another."""
     if len(chapters) == 1:
         return (Chapter(heading, chapters[0].parts),)
-    return Chapter(heading), *(replace(one, level=one.level + 1) for one in chapters)
+    return Chapter(heading), *(replace(chapter, level=chapter.level + 1) for chapter in chapters)
 
 
-def tables_in(chapters: Iterable[Chapter]) -> Iterator[Table]:
+def iter_tables(chapters: Iterable[Chapter]) -> Iterator[Table]:
     """Yield every table, also those of the charts."""
     for chapter in chapters:
         for part in chapter.parts:

@@ -7,7 +7,7 @@ from enum import StrEnum
 
 from app.funding.figures import domain
 from app.funding.figures.domain import BreakdownChoice, Common, FigureCount, Measure
-from app.funding.figures.domain.showing import number, percent, share
+from app.funding.figures.domain.display import compute_percent, format_count, format_share
 
 
 class GoalVerdict(StrEnum):
@@ -64,16 +64,18 @@ class GoalResult:
     fault: str = ""
 
 
-def computed(
+def compute_result(
     measure: str, counts: Collection[FigureCount], choices: Iterable[BreakdownChoice]
 ) -> GoalResult:
     """Compute a goal's result from the participant figures."""
     if measure not in _CLASSES:
-        value = domain.total(counts, Measure.CARRIED, Measure.NEW, Measure.VOLUME)
-        return GoalResult(f"{number(value)} deltagare", value)
-    part = domain.total(counts, Measure.ENDED, among=domain.keys_of(choices, _CLASSES[measure]))
-    whole = domain.total(counts, Measure.ENDED)
-    return GoalResult(share(part, whole, "avslutade"), part, whole)
+        value = domain.sum_figures(counts, Measure.CARRIED, Measure.NEW, Measure.VOLUME)
+        return GoalResult(f"{format_count(value)} deltagare", value)
+    part = domain.sum_figures(
+        counts, Measure.ENDED, breakdowns=domain.get_keys_in_classes(choices, _CLASSES[measure])
+    )
+    whole = domain.sum_figures(counts, Measure.ENDED)
+    return GoalResult(format_share(part, whole, "avslutade"), part, whole)
 
 
 _NUMBER = r"(\d{1,3}(?:\s\d{3}){1,2}|\d{1,9})"
@@ -84,80 +86,97 @@ _TARGET = re.compile(
 )
 
 
-def _whole(digits: str) -> int:
+def _parse_int(digits: str) -> int:
     return int("".join(digits.split()))
 
 
-def _agrees(said: Sequence[str], part: int, whole: int) -> bool:
+def _percent_matches_share(typed_percents: Sequence[str], part: int, whole: int) -> bool:
     """Return whether a typed percentage equals the share, rounded or truncated."""
-    return whole > 0 and list(map(int, said)) in ([percent(part, whole)], [100 * part // whole])
+    return whole > 0 and list(map(int, typed_percents)) in (
+        [compute_percent(part, whole)],
+        [100 * part // whole],
+    )
 
 
-def suggested(indicator: str) -> str:
+def suggest_measure(indicator: str) -> str:
     """Return the measure that an indicator plainly names, for the owner to keep or change."""
-    words = indicator.lower().strip(" .")
-    if re.search(r"^andel\b.*arbete (eller|och) studier( vid avslut)?$", words) and not re.search(
-        "kvinn|män|närm|redo", words
-    ):
+    normalised = indicator.lower().strip(" .")
+    if re.search(
+        r"^andel\b.*arbete (eller|och) studier( vid avslut)?$", normalised
+    ) and not re.search("kvinn|män|närm|redo", normalised):
         return "work"
-    return "participants" if words == "antal deltagare" else ""
+    return "participants" if normalised == "antal deltagare" else ""
 
 
-def typed(text: str) -> GoalResult:
+def parse_result(text: str) -> GoalResult:
     """Parse "28 av 92 svarande", "5" or text; percentages are computed (rule SHARE)."""
-    found = _SHARE.fullmatch(_PER_CENT.sub("", text, count=1).strip(" ,()"))
-    said = _PER_CENT.findall(text)
-    if said and not (found and _agrees(said, _whole(found[1]), _whole(found[2]))):
+    share_match = _SHARE.fullmatch(_PER_CENT.sub("", text, count=1).strip(" ,()"))
+    typed_percents = _PER_CENT.findall(text)
+    if typed_percents and not (
+        share_match
+        and _percent_matches_share(
+            typed_percents, _parse_int(share_match[1]), _parse_int(share_match[2])
+        )
+    ):
         return GoalResult(text, fault="goal.per_cent")
-    if found is None:
-        return GoalResult(text, _whole(text) if re.fullmatch(_NUMBER, text) else None)
-    part, whole, of = _whole(found[1]), _whole(found[2]), found[3].strip(" .,")
+    if share_match is None:
+        return GoalResult(text, _parse_int(text) if re.fullmatch(_NUMBER, text) else None)
+    part, whole, unit_text = (
+        _parse_int(share_match[1]),
+        _parse_int(share_match[2]),
+        share_match[3].strip(" .,"),
+    )
     if part > whole:
         return GoalResult(text, fault="goal.over_whole")
-    if not of:
+    if not unit_text:
         return GoalResult(text, fault="goal.no_whole")
     # With further numbers in it, nobody could tell which of them the per cent is of.
     return (
         GoalResult(text)
-        if re.search(r"\d", of)
-        else GoalResult(share(part, whole, of), part, whole)
+        if re.search(r"\d", unit_text)
+        else GoalResult(format_share(part, whole, unit_text), part, whole)
     )
 
 
-def reaches(target: str, result: GoalResult) -> bool | None:
+def meets_target(target: str, result: GoalResult) -> bool | None:
     """Return whether a result meets "40 %" or "högst 85"; None if a person must judge."""
-    found = _TARGET.fullmatch(target.strip().lower())
-    if found is None or result.value is None or result.whole == 0:
+    target_match = _TARGET.fullmatch(target.strip().lower())
+    if target_match is None or result.value is None or result.whole == 0:
         return None
-    if bool(found[3]) is (result.whole is None):
+    if bool(target_match[3]) is (result.whole is None):
         return None
-    value = percent(result.value, result.whole) if result.whole else result.value
-    limit = _whole(found[2])
-    return value <= limit if found[1] in {"högst", "max"} else value >= limit
+    value = compute_percent(result.value, result.whole) if result.whole else result.value
+    limit = _parse_int(target_match[2])
+    return value <= limit if target_match[1] in {"högst", "max"} else value >= limit
 
 
-def recounted(
+def recompute_goal(
     goal: JudgedGoal, counts: Collection[FigureCount], choices: Iterable[BreakdownChoice]
 ) -> JudgedGoal:
     """Recompute a goal from the current figures; a report may have been corrected."""
-    now = computed(goal.measure, counts, choices)
-    if not goal.measure or (now.value, now.whole) == (goal.value, goal.whole):
+    current = compute_result(goal.measure, counts, choices)
+    if not goal.measure or (current.value, current.whole) == (goal.value, goal.whole):
         return goal
-    met, verdict = reaches(goal.target, now), goal.verdict
-    crossed = met is not None and met is not reaches(
+    met, verdict = meets_target(goal.target, current), goal.verdict
+    crossed = met is not None and met is not meets_target(
         goal.target, GoalResult("", goal.value, goal.whole)
     )
     if crossed and verdict is not GoalVerdict.OPEN:
         verdict = GoalVerdict.REACHED if met else GoalVerdict.MISSED
     comment = f"Omräknat efter en rättelse. Rapporten angav {goal.result}.\n{goal.comment}".strip()
     return replace(
-        goal, result=now.words, value=now.value, whole=now.whole, verdict=verdict, comment=comment
+        goal,
+        result=current.words,
+        value=current.value,
+        whole=current.whole,
+        verdict=verdict,
+        comment=comment,
     )
 
 
-def summary(goals: Sequence[JudgedGoal]) -> str:
+def describe_goals_reached(goals: Sequence[JudgedGoal]) -> str:
     """Format "3 av 5 uppnådda"; empty without goals."""
-    reached = sum(one.verdict is GoalVerdict.REACHED for one in goals)
-    early = sum(one.verdict is GoalVerdict.OPEN for one in goals)
-    words = f"{reached} av {len(goals)} uppnådda" if goals else ""
-    return f"{words}, {early} återstår att bedöma" if early else words
+    reached = sum(goal.verdict is GoalVerdict.REACHED for goal in goals)
+    undecided = sum(goal.verdict is GoalVerdict.OPEN for goal in goals)
+    text = f"{reached} av {len(goals)} uppnådda" if goals else ""
+    return f"{text}, {undecided} återstår att bedöma" if undecided else text

@@ -19,7 +19,7 @@ _BEFORE_WHOLE = re.compile(rf"{_FIELD.pattern} av\b")
 _SINGLE = re.compile(r"(?<!\{)\{([^{}\n]{1,80})\}(?!\})")
 _HALF = re.compile(r"\{\{[\w.]{0,40}\}?|\{?[\w.]{0,40}\}\}")
 _PLAIN = str.maketrans("åäö ", "aao_")
-_TYPED = re.compile(
+_HAND_TYPED_FIGURE = re.compile(
     r"(?<![\d,.])\d{1,12}(?:[^\S\n]\d{3}){0,4}(?:[,.]\d{1,3}){0,3}[^\S\n]?"
     r"(?:%|:-|(?:procent|kronor|[tm]?kr|mnkr|[kmt]?sek|miljon(?:er)?)\b)",
     re.IGNORECASE,
@@ -39,22 +39,22 @@ class ProseField:
     source: str = ""  # where a missing value is entered, unless that goes without saying
 
 
-def _name(written: str) -> str:
+def _normalise_field_name(raw_name: str) -> str:
     """Return the name of a field however it was typed: "Eget kapital" is eget_kapital."""
-    return " ".join(written.casefold().split()).translate(_PLAIN)
+    return " ".join(raw_name.casefold().split()).translate(_PLAIN)
 
 
-def filled(text: str, fields: Mapping[str, ProseField]) -> str:
+def fill_fields(text: str, fields: Mapping[str, ProseField]) -> str:
     """Replace each ``{{field}}`` with its value; one without a value stays as written."""
 
-    def value(found: re.Match[str]) -> str:
-        field = fields.get(_name(found[1]))
+    def substitute_field(match: re.Match[str]) -> str:
+        field = fields.get(_normalise_field_name(match[1]))
         if field is None or field.value is None:
-            return found[0]
-        twice = found[2] and field.value.endswith(_UNITS[found[2]])
-        return field.value + ("" if twice else found[0].partition("}}")[2])
+            return match[0]
+        repeats_unit = match[2] and field.value.endswith(_UNITS[match[2]])
+        return field.value + ("" if repeats_unit else match[0].partition("}}")[2])
 
-    return substitute(_WITH_UNIT, value, text)
+    return substitute(_WITH_UNIT, substitute_field, text)
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,41 +65,49 @@ class Remark:
     stops: bool = True
 
 
-def remarks(text: str, fields: Mapping[str, ProseField]) -> list[Remark]:
+def check_prose(text: str, fields: Mapping[str, ProseField]) -> list[Remark]:
     """Report fields that cannot be filled, and figures that are typed by hand."""
-    found, unknown_yet = [], {}
-    for written in dict.fromkeys(_FIELD.findall(text)):
-        field, shown = fields.get(_name(written)), f"{{{{{written}}}}}"
+    findings, unknown_yet = [], {}
+    for raw_name in dict.fromkeys(_FIELD.findall(text)):
+        field, placeholder = fields.get(_normalise_field_name(raw_name)), f"{{{{{raw_name}}}}}"
         if field is None:
-            near = get_close_matches(_name(written), fields, n=1)
-            meant = f"Menar du {{{{{near[0]}}}}}?" if near else "Välj ett fält ur listan."
-            found.append(Remark(f"Fältet {shown} finns inte. {meant}"))
+            close_names = get_close_matches(_normalise_field_name(raw_name), fields, n=1)
+            suggestion = (
+                f"Menar du {{{{{close_names[0]}}}}}?" if close_names else "Välj ett fält ur listan."
+            )
+            findings.append(Remark(f"Fältet {placeholder} finns inte. {suggestion}"))
         elif field.value is None:
-            unknown_yet[shown] = field.source
+            unknown_yet[placeholder] = field.source
     if unknown_yet:
-        told = f"Det finns inget värde för {join_words(unknown_yet)} ännu."
-        found.append(Remark(" ".join([told, *filter(None, unknown_yet.values())])))
-    for written in dict.fromkeys(_BEFORE_WHOLE.findall(text)):
-        field = fields.get(_name(written))
+        message = f"Det finns inget värde för {join_words(unknown_yet)} ännu."
+        findings.append(Remark(" ".join([message, *filter(None, unknown_yet.values())])))
+    for raw_name in dict.fromkeys(_BEFORE_WHOLE.findall(text)):
+        field = fields.get(_normalise_field_name(raw_name))
         if field and " av " in (field.value or ""):
-            told = f"{{{{{written}}}}} blir ”{field.value}”, så ”av” efter fältet behövs inte."
-            found.append(Remark(told, stops=False))
-    rest = _FIELD.sub(" ", text)
-    single = [one[0] for one in _SINGLE.finditer(rest) if _name(one[1]) in fields]
-    found += [
-        Remark(f"”{half}” är inget helt fält. Ett fält har två klamrar på varje sida.")
-        for half in dict.fromkeys([*_HALF.findall(rest), *single])
+            message = f"{{{{{raw_name}}}}} blir ”{field.value}”, så ”av” efter fältet behövs inte."
+            findings.append(Remark(message, stops=False))
+    remaining_text = _FIELD.sub(" ", text)
+    single_braced = [
+        match[0]
+        for match in _SINGLE.finditer(remaining_text)
+        if _normalise_field_name(match[1]) in fields
     ]
-    if typed := list(dict.fromkeys(_TYPED.findall(rest))):
-        more = [f"{len(typed) - _MOST_NAMED} till"] if len(typed) > _MOST_NAMED else []
-        told = (
-            f"Skrivet för hand: {join_words([*typed[:_MOST_NAMED], *more])}. "
+    findings += [
+        Remark(f"”{fragment}” är inget helt fält. Ett fält har två klamrar på varje sida.")
+        for fragment in dict.fromkeys([*_HALF.findall(remaining_text), *single_braced])
+    ]
+    if hand_typed := list(dict.fromkeys(_HAND_TYPED_FIGURE.findall(remaining_text))):
+        overflow = (
+            [f"{len(hand_typed) - _MOST_NAMED} till"] if len(hand_typed) > _MOST_NAMED else []
+        )
+        message = (
+            f"Skrivet för hand: {join_words([*hand_typed[:_MOST_NAMED], *overflow])}. "
             "Sådana tal följer inte tabellerna. Använd ett fält där det finns ett."
         )
-        found.append(Remark(told, stops=False))
+        findings.append(Remark(message, stops=False))
     if _has_typed_table(substitute(_FIELD, lambda _: "fält", text)):
-        found.append(Remark(TYPED_TABLE, stops=False))
-    return found
+        findings.append(Remark(TYPED_TABLE, stops=False))
+    return findings
 
 
 TYPED_TABLE = (

@@ -47,7 +47,7 @@ class Measure(StrEnum):
         """Return its Swedish heading, which no other amount may have."""
         return _HEADINGS[self].format(year=year)
 
-    def year_of(self, entry: "Entry") -> int:
+    def get_entry_year(self, entry: "Entry") -> int:
         """Return the year in which an entry of its stage counts."""
         return entry.day.year if self is Measure.PAID_IN_YEAR and entry.day else entry.year
 
@@ -134,7 +134,7 @@ class Ledger:
             entry
             for entries in groups
             for entry in entries
-            if year is None or measure.year_of(entry) == year
+            if year is None or measure.get_entry_year(entry) == year
         ]
 
     def total(
@@ -156,7 +156,7 @@ class Ledger:
     def by_year(self, measure: Measure, activity: Activity | None = None) -> dict[int, int]:
         """Sum a measure per year, in order, omitting years that total zero."""
         entries = self.list_entries(measure, None, activity)
-        totals = sum_by_key((measure.year_of(entry), entry.ore) for entry in entries)
+        totals = sum_by_key((measure.get_entry_year(entry), entry.ore) for entry in entries)
         return {year: ore for year, ore in sorted(totals.items()) if ore}
 
     def by_initiative(self, measure: Measure, year: int | None = None) -> dict[int, int]:
@@ -167,7 +167,7 @@ class Ledger:
             if activity.initiative_id
         }
 
-    def for_initiatives(self, measure: Measure, year: int) -> int:
+    def sum_for_initiatives(self, measure: Measure, year: int) -> int:
         """Sum a measure over everything except administration: "insatser"."""
         activities = (activity for activity in self._index[measure.stage] if activity.is_initiative)
         return sum(self.total(measure, year, activity) for activity in activities)

@@ -60,7 +60,7 @@ def initiative_key(initiative_id: int) -> str:
     return f"initiative-{initiative_id}"
 
 
-def funded(
+def build_funded_activity(
     name: str, *, initiative_id: int | None = None, application_id: int | None = None, **facts: Any
 ) -> Activity:
     """Build a granted activity; its application identifies it until the agreement is signed."""
@@ -75,7 +75,7 @@ def funded(
     )
 
 
-def project(
+def build_project_activity(
     name: str,
     project_id: int | None = None,
     direction: InitiativeDirection = InitiativeDirection.INDIVIDUAL,

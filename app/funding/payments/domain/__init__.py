@@ -5,8 +5,8 @@ from dataclasses import dataclass, field
 from datetime import timedelta
 from enum import StrEnum
 
-from app.funding.applications.domain.answers import check_bankgiro, check_plusgiro
-from app.funding.initiatives.domain import owner, owns
+from app.funding.applications.domain.answers import parse_bankgiro, parse_plusgiro
+from app.funding.initiatives.domain import has_applicant_role, is_on_owner_side
 from app.funding.payments.domain.account import Key
 from app.kernel.core.actor import Role, has_role, is_auditor, is_board, is_office, permission
 from app.kernel.core.errors import DomainError
@@ -61,7 +61,7 @@ NEXT_STEP = {_S.SENT: _E.CHECK, _S.CHECKED: _E.APPROVE}
 
 
 @dataclass(frozen=True, slots=True)
-class Hands:
+class RequestParticipants:
     """Who acts now, and who has handled the request before, by person id (rule PAY)."""
 
     person_id: int
@@ -81,34 +81,39 @@ class Hands:
         )
 
 
-def _established(hands: Hands) -> str | None:
-    return "approvers.unconfirmed" if hands.person_id in hands.unconfirmed else None
+def _guard_confirmed_login(participants: RequestParticipants) -> str | None:
+    return "approvers.unconfirmed" if participants.person_id in participants.unconfirmed else None
 
 
-def _impartial(hands: Hands) -> str | None:
-    return "payment.own" if hands.person_id in hands.owner_side else None
+def _guard_not_owner(participants: RequestParticipants) -> str | None:
+    return "payment.own" if participants.person_id in participants.owner_side else None
 
 
-def _second_person(hands: Hands) -> str | None:
+def _guard_second_person(participants: RequestParticipants) -> str | None:
     """Keep anyone who wrote, sent or checked a request from approving it (rule PAY)."""
-    same = hands.person_id in {*hands.writers, hands.checked_by}
-    return "payment.same_person" if same else None
+    is_same_person = participants.person_id in {*participants.writers, participants.checked_by}
+    return "payment.same_person" if is_same_person else None
 
 
-REQUEST_MACHINE: StateMachine[RequestState, RequestEvent, Hands] = StateMachine(
+REQUEST_MACHINE: StateMachine[RequestState, RequestEvent, RequestParticipants] = StateMachine(
     "payment_request",
     _S.DRAFT,
     [
         Transition(_S.DRAFT, _E.SEND, _S.SENT),
         Transition(_S.RETURNED, _E.SEND, _S.SENT),
-        Transition(_S.SENT, _E.CHECK, _S.CHECKED, (_impartial, _established)),
-        Transition(_S.CHECKED, _E.APPROVE, _S.APPROVED, (_impartial, _established, _second_person)),
+        Transition(_S.SENT, _E.CHECK, _S.CHECKED, (_guard_not_owner, _guard_confirmed_login)),
+        Transition(
+            _S.CHECKED,
+            _E.APPROVE,
+            _S.APPROVED,
+            (_guard_not_owner, _guard_confirmed_login, _guard_second_person),
+        ),
         Transition(_S.APPROVED, _E.PAY, _S.PAID),
         Transition(_S.APPROVED, _E.STOP, _S.REFUSED),
         Transition(_S.PAID, _E.UNPAY, _S.APPROVED),
-        *(Transition(one, _E.RETURN, _S.RETURNED) for one in sorted(WITH_ASSOCIATION)),
-        *(Transition(one, _E.REFUSE, _S.REFUSED) for one in sorted(WITH_ASSOCIATION)),
-        *(Transition(one, _E.WITHDRAW, _S.WITHDRAWN) for one in sorted(OPEN)),
+        *(Transition(state, _E.RETURN, _S.RETURNED) for state in sorted(WITH_ASSOCIATION)),
+        *(Transition(state, _E.REFUSE, _S.REFUSED) for state in sorted(WITH_ASSOCIATION)),
+        *(Transition(state, _E.WITHDRAW, _S.WITHDRAWN) for state in sorted(OPEN)),
     ],
 )
 
@@ -136,11 +141,11 @@ KIND_WORDS = {
     PaymentKind.REBOOKED: "Ombokning",
 }
 _HIGHEST_VAT_PERCENT = 25
-GIROS = {"Bankgiro": check_bankgiro, "Plusgiro": check_plusgiro}
+GIROS = {"Bankgiro": parse_bankgiro, "Plusgiro": parse_plusgiro}
 
 
 @dataclass(frozen=True, slots=True)
-class Asked:
+class RequestContent:
     """The content that an owner enters in a payment request."""
 
     amounts: Mapping[Key, int]
@@ -153,28 +158,30 @@ class Asked:
     vat_ore: int = 0  # on top of ``amounts``
 
 
-def check_vat(vat_ore: int, net_ore: int) -> None:
+def validate_vat(vat_ore: int, net_ore: int) -> None:
     """Refuse more moms than the highest rate gives, rounded up to whole kronor."""
-    most = -(-net_ore * _HIGHEST_VAT_PERCENT // 100_00) * 100
-    if not 0 <= vat_ore <= most:
-        raise DomainError("payment.vat", field="vat", most=format_kronor(most))
+    max_vat = -(-net_ore * _HIGHEST_VAT_PERCENT // 100_00) * 100
+    if not 0 <= vat_ore <= max_vat:
+        raise DomainError("payment.vat", field="vat", most=format_kronor(max_vat))
 
 
-def account_number(kind: str, typed: str) -> str:
+def format_giro_account(kind: str, text: str) -> str:
     """Validate and format "Bankgiro 670-6600"; refuse text prefixed as the other giro.
 
     The same digits are somebody else's account in the other giro.
     """
-    said = {"b": "Bankgiro", "p": "Plusgiro"}.get(typed.strip()[:1].lower(), kind)
-    if said != kind:
-        raise DomainError("payment.other_giro", field="giro", said=said.lower(), kind=kind.lower())
+    prefixed_kind = {"b": "Bankgiro", "p": "Plusgiro"}.get(text.strip()[:1].lower(), kind)
+    if prefixed_kind != kind:
+        raise DomainError(
+            "payment.other_giro", field="giro", said=prefixed_kind.lower(), kind=kind.lower()
+        )
     try:
-        return f"{kind} {GIROS[kind](typed)}"
+        return f"{kind} {GIROS[kind](text)}"
     except DomainError as error:
         raise DomainError(error.code, field="giro") from None
 
 
-def refuse_personal_numbers(**texts: str) -> None:
+def require_no_personal_numbers(**texts: str) -> None:
     """Refuse a personnummer in texts, keyed by field, since they are e-mailed and passed on."""
     for name, text in texts.items():
         for number in truncated_personal_numbers(text):
@@ -267,17 +274,19 @@ SENTENCES = {
 }
 
 
-_presides = has_role(*PRESIDIUM)
+_is_presidium = has_role(*PRESIDIUM)
 
 SEE_PAYMENTS = permission("economy.see", is_office, is_board, is_auditor)
 # The menu entry; the board gets there from an initiative, or from a request to approve.
 FOLLOW_PAYMENTS = permission("economy.follow", is_office, is_auditor)
 # As with the application, collaborators read without a seat: they get the e-mails.
-READ_MONEY = permission("economy.read", is_office, is_board, is_auditor, owns)
+READ_MONEY = permission("economy.read", is_office, is_board, is_auditor, is_on_owner_side)
 # Invoices and payrolls name people: they are for those who check them.
-READ_EVIDENCE = permission("economy.evidence", is_office, _presides, is_auditor, (owner, owns))
-WRITE_REQUEST = permission("economy.request", is_office, (owner, owns))
+READ_EVIDENCE = permission(
+    "economy.evidence", is_office, _is_presidium, is_auditor, (has_applicant_role, is_on_owner_side)
+)
+WRITE_REQUEST = permission("economy.request", is_office, (has_applicant_role, is_on_owner_side))
 # An office of one person has the board's chair for its second pair of eyes (rule PAY).
-APPROVE_REQUEST = permission("economy.approve", is_office, _presides)
+APPROVE_REQUEST = permission("economy.approve", is_office, _is_presidium)
 ACT_ON_REQUEST = permission("economy.act", *WRITE_REQUEST.grants, *APPROVE_REQUEST.grants)
 HANDLE_MONEY = permission("economy.handle", is_office)

@@ -11,8 +11,10 @@ from typing import NamedTuple, Self
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor, sum_by_key
 
-AHEAD = timedelta(days=30)  # a planned payment is asked for in time to be paid on its day
-_LONG_AGO = timedelta(days=150)
+REQUEST_LEAD_TIME = timedelta(
+    days=30
+)  # a planned payment is asked for in time to be paid on its day
+_PROBABLY_PAID_AFTER = timedelta(days=150)
 
 
 class Key(NamedTuple):
@@ -106,41 +108,45 @@ class Account:
     parts: Sequence[GrantedPart] = ()
     raised: Mapping[tuple[int, Key], int] = field(default_factory=dict)
 
-    def line(self, key: Key) -> LineAccount:
+    def get_line(self, key: Key) -> LineAccount:
         """Return a line's balances; empty if no agreement has the line any more."""
-        return next((one for one in self.lines if one.key == key), LineAccount(key))
+        return next(
+            (candidate for candidate in self.lines if candidate.key == key), LineAccount(key)
+        )
 
     @property
     def years(self) -> list[int]:
         """Return the years that have lines."""
-        return sorted({one.key.year for one in self.lines})
+        return sorted({line.key.year for line in self.lines})
 
-    def of(self, year: int) -> list[LineAccount]:
-        return [one for one in self.lines if one.key.year == year]
+    def list_year_lines(self, year: int) -> list[LineAccount]:
+        return [line for line in self.lines if line.key.year == year]
 
-    def room(self, year: int) -> int:
+    def compute_room(self, year: int) -> int:
         """Return a year's öre still free under the decisions; a cut counts even if unsigned."""
-        decided = sum(ore for (_, of), ore in self.grants.items() if of == year)
-        return max(decided - sum(one.taken + one.released for one in self.of(year)), 0)
+        decided = sum(ore for (_, grant_year), ore in self.grants.items() if grant_year == year)
+        return max(
+            decided - sum(line.taken + line.released for line in self.list_year_lines(year)), 0
+        )
 
-    def left_in(self, year: int) -> int:
+    def compute_requestable(self, year: int) -> int:
         """Return the öre that can be requested for one year."""
-        return min(self.room(year), sum(one.left for one in self.of(year)))
+        return min(self.compute_room(year), sum(line.left for line in self.list_year_lines(year)))
 
     @property
     def left(self) -> int:
         """The total öre that can be requested."""
-        return sum(map(self.left_in, self.years))
+        return sum(map(self.compute_requestable, self.years))
 
     @property
     def paid(self) -> int:
         """The öre paid to the owner, net of repayments."""
-        return sum(one.paid for one in self.lines)
+        return sum(line.paid for line in self.lines)
 
     @property
     def owed(self) -> int:
         """The öre that the owner must pay back (rule BACK)."""
-        return sum(one.owed for one in self.lines)
+        return sum(line.owed for line in self.lines)
 
     @property
     def net_left(self) -> int:
@@ -149,58 +155,69 @@ class Account:
 
     def standing_for(self, application_id: int) -> int:
         """Return the öre that one decision still funds, after later cuts and moves."""
-        return sum(ore for (one, _), ore in self.grants.items() if one == application_id)
+        return sum(
+            ore
+            for (grant_application_id, _), ore in self.grants.items()
+            if grant_application_id == application_id
+        )
 
     @property
     def unknown(self) -> bool:
         """Whether the office has yet to enter what was paid before the upgrade."""
-        return any(one.unknown for one in self.lines)
+        return any(line.unknown for line in self.lines)
 
-    def paying(self, parts: Sequence[GrantedPart]) -> Self:
+    def with_parts_paid(self, parts: Sequence[GrantedPart]) -> Self:
         """Return a copy of the account with these parts counted as paid."""
         lines = [
-            replace(one, paid=one.paid + sum(ore for key, _, ore in parts if key == one.key))
-            for one in self.lines
+            replace(line, paid=line.paid + sum(ore for key, _, ore in parts if key == line.key))
+            for line in self.lines
         ]
         return replace(self, lines=lines, parts=[*self.parts, *parts])
 
-    def if_used(self, used: Mapping[Key, int]) -> Self:
+    def with_usage(self, used: Mapping[Key, int]) -> Self:
         """Return a copy of the account that treats the reported usage as final."""
         lines = [
-            replace(one, used=used.get(one.key)) if one.used is None else one for one in self.lines
+            replace(line, used=used.get(line.key)) if line.used is None else line
+            for line in self.lines
         ]
         return replace(self, lines=lines)
 
-    def before(self, approved: Mapping[Key, int]) -> Self:
+    def without_approved(self, approved: Mapping[Key, int]) -> Self:
         """Return a copy of the account as if these amounts had not been approved."""
         lines = [
-            replace(one, approved=one.approved - approved.get(one.key, 0)) for one in self.lines
+            replace(line, approved=line.approved - approved.get(line.key, 0)) for line in self.lines
         ]
         return replace(self, lines=lines)
 
 
-def standing_grants(decided: Iterable[tuple[int, Mapping[int, int]]]) -> dict[tuple[int, int], int]:
+def compute_remaining_grants(
+    decided: Iterable[tuple[int, Mapping[int, int]]],
+) -> dict[tuple[int, int], int]:
     """Return each decision's remaining öre per year; a cut hits the latest earlier grant."""
-    found: dict[tuple[int, int], int] = {}
+    remaining: dict[tuple[int, int], int] = {}
     for application_id, years in decided:
         for year, ore in years.items():
             if ore > 0:
-                found[application_id, year] = ore
-            earlier = [(one, has) for (one, of), has in reversed(found.items()) if of == year]
-            for one, cut in _in_turn(-ore, earlier):
-                found[one, year] -= cut
-    return found
+                remaining[application_id, year] = ore
+            earlier = [
+                (earlier_id, available)
+                for (earlier_id, grant_year), available in reversed(remaining.items())
+                if grant_year == year
+            ]
+            for earlier_id, cut in _allocate_in_order(-ore, earlier):
+                remaining[earlier_id, year] -= cut
+    return remaining
 
 
-def _in_turn(ore: int, sources: Iterable[tuple[int, int]]) -> Iterator[tuple[int, int]]:
+def _allocate_in_order(ore: int, sources: Iterable[tuple[int, int]]) -> Iterator[tuple[int, int]]:
     """Yield (name, share), drawing an amount from each (name, available) source in order."""
-    for name, has in sources:
-        if (share := min(ore, has)) > 0:
+    for name, available in sources:
+        if (share := min(ore, available)) > 0:
             ore -= share
             yield name, share
 
 
-def _unsound(amounts: Mapping[Key, int]) -> list[DomainError]:
+def _check_amounts_valid(amounts: Mapping[Key, int]) -> list[DomainError]:
     if not any(amounts.values()):
         return [DomainError("payment.nothing")]
     return [
@@ -210,85 +227,99 @@ def _unsound(amounts: Mapping[Key, int]) -> list[DomainError]:
     ]
 
 
-def _over(code: str, key: Key, ore: int, left: int, used: int = 0) -> DomainError:
-    told = {
+def _build_over_limit_error(
+    code: str, key: Key, ore: int, available: int, used: int = 0
+) -> DomainError:
+    details = {
         "asked": format_kronor(ore),
-        "left": format_kronor(max(left, 0)),
+        "left": format_kronor(max(available, 0)),
         "used": format_kronor(used),
     }
-    return DomainError(code, field=key.field, line=key, **told)
+    return DomainError(code, field=key.field, line=key, **details)
 
 
-def beyond_grant(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:
+def check_within_grant(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:
     """Return errors for amounts above granted − paid + repaid, by line or year (rule PAY)."""
-    years, found = sum_by_key((key.year, ore) for key, ore in amounts.items()), _unsound(amounts)
+    ore_by_year, errors = (
+        sum_by_key((key.year, ore) for key, ore in amounts.items()),
+        _check_amounts_valid(amounts),
+    )
     for key, ore in amounts.items():
-        if ore > max(free := account.line(key).free, 0):
-            found.append(_over("payment.over_line", key, ore, free))
-    return found or [
+        if ore > max(free := account.get_line(key).free, 0):
+            errors.append(_build_over_limit_error("payment.over_line", key, ore, free))
+    return errors or [
         DomainError(
             "payment.over_year", year=year, asked=format_kronor(ore), left=format_kronor(room)
         )
-        for year, ore in years.items()
-        if ore > (room := account.room(year))
+        for year, ore in ore_by_year.items()
+        if ore > (room := account.compute_room(year))
     ]
 
 
-def unpayable(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:
+def check_payable(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:
     """Return errors for amounts beyond the grant, or beyond what was used (rule PAY)."""
-    return beyond_grant(account, amounts) or [
-        _over("payment.over_used", key, ore, line.left, line.used or 0)
+    return check_within_grant(account, amounts) or [
+        _build_over_limit_error("payment.over_used", key, ore, line.left, line.used or 0)
         for key, ore in amounts.items()
-        if ore > (line := account.line(key)).left
+        if ore > (line := account.get_line(key)).left
     ]
 
 
-def beyond_paid(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:
+def check_repayable(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:
     """Return errors for repayment amounts above what has been paid on a line."""
-    return _unsound(amounts) or [
-        _over("payment.over_paid", key, ore, paid)
+    return _check_amounts_valid(amounts) or [
+        _build_over_limit_error("payment.over_paid", key, ore, paid)
         for key, ore in amounts.items()
-        if ore > (paid := account.line(key).paid)
+        if ore > (paid := account.get_line(key).paid)
     ]
 
 
-def drawn(account: Account, amounts: Mapping[Key, int]) -> list[GrantedPart]:
+def allocate_to_grants(account: Account, amounts: Mapping[Key, int]) -> list[GrantedPart]:
     """Split payable amounts among the decisions that granted each line, oldest first.
 
     Any shortfall, as after a move, comes from the year's other decisions.
     """
-    room, wanted = Counter(account.grants), dict(amounts)
+    room, unallocated = Counter(account.grants), dict(amounts)
     for part in account.parts:
         room[part.application_id, part.key.year] -= part.ore
-    found = []
+    parts = []
     for own_only, key in product((True, False), amounts):
         sources = [
-            (one, min(has, _left_of(account, one, key)) if own_only else has)
-            for (one, year), has in room.items()
+            (
+                source_id,
+                min(available, _compute_unpaid_for_grant(account, source_id, key))
+                if own_only
+                else available,
+            )
+            for (source_id, year), available in room.items()
             if year == key.year
         ]
-        for application_id, share in _in_turn(wanted[key], sources):
+        for application_id, share in _allocate_in_order(unallocated[key], sources):
             room[application_id, key.year] -= share
-            wanted[key] -= share
-            found.append(GrantedPart(key, application_id, share))
-    return _summed(found)
+            unallocated[key] -= share
+            parts.append(GrantedPart(key, application_id, share))
+    return _merge_parts(parts)
 
 
-def _left_of(account: Account, application_id: int, key: Key) -> int:
+def _compute_unpaid_for_grant(account: Account, application_id: int, key: Key) -> int:
     """Return the öre that one decision has granted on a line and that is not yet paid."""
-    first, *later = [one for one, year in account.grants if year == key.year] or [application_id]
-    added = {one: account.raised.get((one, key), 0) for one in later}
-    granted = added | {first: account.line(key).granted - sum(added.values())}
-    own = (one for one in account.parts if (one.application_id, one.key) == (application_id, key))
-    return granted.get(application_id, 0) - sum(one.ore for one in own)
+    first_id, *later_ids = [grant_id for grant_id, year in account.grants if year == key.year] or [
+        application_id
+    ]
+    added = {later_id: account.raised.get((later_id, key), 0) for later_id in later_ids}
+    granted = added | {first_id: account.get_line(key).granted - sum(added.values())}
+    own_parts = (
+        part for part in account.parts if (part.application_id, part.key) == (application_id, key)
+    )
+    return granted.get(application_id, 0) - sum(part.ore for part in own_parts)
 
 
-def _summed(parts: Iterable[GrantedPart]) -> list[GrantedPart]:
-    sums = sum_by_key(((one.key, one.application_id), one.ore) for one in parts)
+def _merge_parts(parts: Iterable[GrantedPart]) -> list[GrantedPart]:
+    sums = sum_by_key(((part.key, part.application_id), part.ore) for part in parts)
     return [GrantedPart(key, application_id, ore) for (key, application_id), ore in sums.items()]
 
 
-def repaid(account: Account, amounts: Mapping[Key, int]) -> list[GrantedPart]:
+def allocate_repayment(account: Account, amounts: Mapping[Key, int]) -> list[GrantedPart]:
     """Split repayments among the decisions that paid each line, latest first, as negatives."""
     paid: dict[Key, Counter[int]] = {}
     for part in account.parts:
@@ -296,27 +327,39 @@ def repaid(account: Account, amounts: Mapping[Key, int]) -> list[GrantedPart]:
     return [
         GrantedPart(key, application_id, -share)
         for key, sources in paid.items()
-        for application_id, share in _in_turn(amounts.get(key, 0), reversed(sources.items()))
+        for application_id, share in _allocate_in_order(
+            amounts.get(key, 0), reversed(sources.items())
+        )
     ]
 
 
-def set_off(account: Account) -> list[GrantedPart]:
+def compute_set_off(account: Account) -> list[GrantedPart]:
     """Return the parts that set off owed against requestable money (rule BACK)."""
-    ore, owed = min(account.owed, account.left), [one for one in account.lines if one.owed]
-    shares = _in_turn(ore, enumerate(one.owed for one in owed))
-    back = repaid(account, {owed[at].key: share for at, share in shares})
-    return [*back, *drawn(account.paying(back), spread(account, ore))]
+    ore, owing_lines = (
+        min(account.owed, account.left),
+        [line for line in account.lines if line.owed],
+    )
+    shares = _allocate_in_order(ore, enumerate(line.owed for line in owing_lines))
+    reversed_parts = allocate_repayment(
+        account, {owing_lines[index].key: share for index, share in shares}
+    )
+    return [
+        *reversed_parts,
+        *allocate_to_grants(
+            account.with_parts_paid(reversed_parts), spread_over_lines(account, ore)
+        ),
+    ]
 
 
-def releasable(account: Account, amounts: Mapping[Key, int]) -> dict[Key, int]:
+def compute_releasable(account: Account, amounts: Mapping[Key, int]) -> dict[Key, int]:
     """Cap amounts to what can go back to the frame; the board's cuts are there already."""
-    room = {year: account.room(year) for year in account.years}
-    found = {}
+    room = {year: account.compute_room(year) for year in account.years}
+    releasable_by_line = {}
     for line in account.lines:
         if (ore := min(amounts.get(line.key, 0), line.free, room[line.key.year])) > 0:
             room[line.key.year] -= ore
-            found[line.key] = ore
-    return found
+            releasable_by_line[line.key] = ore
+    return releasable_by_line
 
 
 class Due(NamedTuple):
@@ -326,119 +369,146 @@ class Due(NamedTuple):
     day: date | None = None
 
 
-def due(account: Account, plan: Iterable[tuple[date, int]], today: date) -> Due:
+def compute_due(account: Account, plan: Iterable[tuple[date, int]], today: date) -> Due:
     """Return the amount that the payment plan lets the owner request by now."""
-    reached = [(day, ore) for day, ore in plan if day <= today + AHEAD]
-    ore, first = -sum(one.taken + one.released for one in account.lines), None
-    agreed = [(year, sum(one.agreed for one in account.of(year))) for year in account.years]
+    planned_so_far = [(day, ore) for day, ore in plan if day <= today + REQUEST_LEAD_TIME]
+    ore, first_day = -sum(line.taken + line.released for line in account.lines), None
+    agreed = [
+        (year, sum(line.agreed for line in account.list_year_lines(year))) for year in account.years
+    ]
     # What a year can no longer pay of its part of the plan is not taken from the next one.
-    for year, share in _in_turn(sum(planned for _, planned in reached), agreed):
-        gone = sum(one.taken + one.released for one in account.of(year))
-        ore -= max(share - gone - account.left_in(year), 0)
-    for day, planned in reached:
+    for year, share in _allocate_in_order(sum(planned for _, planned in planned_so_far), agreed):
+        spent = sum(line.taken + line.released for line in account.list_year_lines(year))
+        ore -= max(share - spent - account.compute_requestable(year), 0)
+    for day, planned in planned_so_far:
         ore += planned
-        first = first or (day if ore > 0 else None)
+        first_day = first_day or (day if ore > 0 else None)
     ore = min(ore, account.left)
-    return Due(ore, first) if ore > 0 else Due()
+    return Due(ore, first_day) if ore > 0 else Due()
 
 
-def unrecorded(account: Account, planned: Due, today: date) -> bool:
+def is_probably_paid_elsewhere(account: Account, planned: Due, today: date) -> bool:
     """Return whether a payment planned long ago was probably made outside Klubba."""
-    return not account.parts and today - (planned.day or today) > _LONG_AGO
+    return not account.parts and today - (planned.day or today) > _PROBABLY_PAID_AFTER
 
 
-def spread(account: Account, ore: int) -> dict[Key, int]:
+def spread_over_lines(account: Account, ore: int) -> dict[Key, int]:
     """Spread an amount over the lines pro rata, oldest year first, in whole kronor."""
-    found: dict[Key, int] = {}
-    for year, share in _in_turn(ore, [(year, account.left_in(year)) for year in account.years]):
-        lines = account.of(year)
-        whole = sum(one.left for one in lines)
-        shares = [one.left * share // whole // 100 * 100 for one in lines]
-        rooms = [one.left - got for one, got in zip(lines, shares, strict=True)]
-        for at, rest in _in_turn(share - sum(shares), enumerate(rooms)):
-            shares[at] += rest
-        found |= {one.key: got for one, got in zip(lines, shares, strict=True) if got}
-    return found
+    ore_by_line: dict[Key, int] = {}
+    for year, share in _allocate_in_order(
+        ore, [(year, account.compute_requestable(year)) for year in account.years]
+    ):
+        lines = account.list_year_lines(year)
+        year_total = sum(line.left for line in lines)
+        shares = [line.left * share // year_total // 100 * 100 for line in lines]
+        rooms = [line.left - line_share for line, line_share in zip(lines, shares, strict=True)]
+        for index, rest in _allocate_in_order(share - sum(shares), enumerate(rooms)):
+            shares[index] += rest
+        ore_by_line |= {
+            line.key: line_share
+            for line, line_share in zip(lines, shares, strict=True)
+            if line_share
+        }
+    return ore_by_line
 
 
-def ahead(account: Account, planned: Due, amounts: Mapping[Key, int]) -> Counter[int]:
+def compute_ahead_of_plan(
+    account: Account, planned: Due, amounts: Mapping[Key, int]
+) -> Counter[int]:
     """Return, per year, how far the amounts exceed what the plan has made due."""
-    found = Counter[int]()
-    for sign, these in ((1, amounts), (-1, spread(account, planned.ore))):
-        found.update(sum_by_key((key.year, sign * ore) for key, ore in these.items()))
-    return +found
+    excess = Counter[int]()
+    for sign, line_amounts in ((1, amounts), (-1, spread_over_lines(account, planned.ore))):
+        excess.update(sum_by_key((key.year, sign * ore) for key, ore in line_amounts.items()))
+    return +excess
 
 
-def move_limit(account: Account, year: int, percent: int) -> int:
+def compute_move_limit(account: Account, year: int, percent: int) -> int:
     """Return how much of a year's budget the office may have moved in all (rule MOVE)."""
-    return sum(one.agreed for one in account.of(year)) * percent // 100
+    return sum(line.agreed for line in account.list_year_lines(year)) * percent // 100
 
 
-def moved_in(account: Account, year: int) -> int:
+def sum_moved(account: Account, year: int) -> int:
     """Sum the net öre moved between a year's lines since the agreement."""
-    return sum(max(one.moved, 0) for one in account.of(year))
+    return sum(max(line.moved, 0) for line in account.list_year_lines(year))
 
 
-def check_move(account: Account, source: Key, target: Key, ore: int, percent: int) -> None:
+def validate_move(account: Account, source: Key, target: Key, ore: int, percent: int) -> None:
     """Refuse a move that needs a board decision, or exceeds the line's money (rule MOVE)."""
     if source == target:
         raise DomainError("payment.move_same", field="target")
     if source.year != target.year:
         raise DomainError("payment.move_year", field="target")
-    line = account.line(source)
-    most = line.free + line.paid
-    if not 0 < ore <= most:
-        raise DomainError("payment.move_amount", field="amount", most=format_kronor(max(most, 0)))
+    line = account.get_line(source)
+    max_ore = line.free + line.paid
+    if not 0 < ore <= max_ore:
+        raise DomainError(
+            "payment.move_amount", field="amount", most=format_kronor(max(max_ore, 0))
+        )
     change, year = {source: -ore, target: ore}, source.year
-    moved = sum(max(one.moved + change.get(one.key, 0), 0) for one in account.of(year))
-    limit = move_limit(account, year, percent)
-    if moved > max(limit, moved_in(account, year)):
-        told = {"limit": format_kronor(limit), "moved": format_kronor(moved), "percent": percent}
-        raise DomainError("payment.move_limit", field="amount", year=year, **told)
+    moved = sum(
+        max(year_line.moved + change.get(year_line.key, 0), 0)
+        for year_line in account.list_year_lines(year)
+    )
+    limit = compute_move_limit(account, year, percent)
+    if moved > max(limit, sum_moved(account, year)):
+        details = {"limit": format_kronor(limit), "moved": format_kronor(moved), "percent": percent}
+        raise DomainError("payment.move_limit", field="amount", year=year, **details)
 
 
-def rebooked(account: Account, source: Key, target: Key, ore: int) -> list[GrantedPart]:
+def compute_rebooking(account: Account, source: Key, target: Key, ore: int) -> list[GrantedPart]:
     """Return the paid parts that follow a move: unused money, or what the line lacks."""
-    line = account.line(source)
-    back = repaid(account, {source: max(ore - max(line.free, 0), min(ore, line.owed))})
-    return [*back, *(GrantedPart(target, one.application_id, -one.ore) for one in back)]
+    line = account.get_line(source)
+    reversed_parts = allocate_repayment(
+        account, {source: max(ore - max(line.free, 0), min(ore, line.owed))}
+    )
+    return [
+        *reversed_parts,
+        *(GrantedPart(target, part.application_id, -part.ore) for part in reversed_parts),
+    ]
 
 
-def advances_moved(account: Account, application_id: int) -> list[GrantedPart]:
+def compute_advance_rebooking(account: Account, application_id: int) -> list[GrantedPart]:
     """Return the paid parts to rebook from lines that a decision lowered to those it raised."""
-    targets = [key for one, key in account.raised if one == application_id]
-    room = [min(account.raised[application_id, key], account.line(key).free) for key in targets]
-    over = {one.key: min(-one.free, one.paid) for one in account.lines}
-    found = []
-    for back in repaid(account, over):
-        of_year = [(at, room[at]) for at, key in enumerate(targets) if key.year == back.key.year]
-        for at, ore in _in_turn(-back.ore, of_year):
-            room[at] -= ore
-            found += [back._replace(ore=-ore), back._replace(key=targets[at], ore=ore)]
-    return _summed(found)
+    targets = [key for raising_id, key in account.raised if raising_id == application_id]
+    room = [min(account.raised[application_id, key], account.get_line(key).free) for key in targets]
+    overdrawn = {line.key: min(-line.free, line.paid) for line in account.lines}
+    parts = []
+    for reversed_part in allocate_repayment(account, overdrawn):
+        year_targets = [
+            (index, room[index])
+            for index, key in enumerate(targets)
+            if key.year == reversed_part.key.year
+        ]
+        for index, ore in _allocate_in_order(-reversed_part.ore, year_targets):
+            room[index] -= ore
+            parts += [
+                reversed_part._replace(ore=-ore),
+                reversed_part._replace(key=targets[index], ore=ore),
+            ]
+    return _merge_parts(parts)
 
 
-def committed(account: Account) -> dict[Key, int]:
+def compute_committed(account: Account) -> dict[Key, int]:
     """Return the öre each line must keep; the board may change a year without payments."""
-    begun = {one.key.year for one in account.lines if one.taken}
+    years_with_payments = {line.key.year for line in account.lines if line.taken}
     return {
-        one.key: ore
-        for one in account.lines
-        if one.key.year in begun and (ore := one.taken + one.released) > 0
+        line.key: ore
+        for line in account.lines
+        if line.key.year in years_with_payments and (ore := line.taken + line.released) > 0
     }
 
 
-def overruled(account: Account) -> set[int]:
+def list_overruled_years(account: Account) -> set[int]:
     """Return the years without payments where the office's entries no longer fit the grant."""
-    begun = {one.key.year for one in account.lines if one.taken}
-    return {one.key.year for one in account.lines if one.free < 0} - begun
+    years_with_payments = {line.key.year for line in account.lines if line.taken}
+    return {line.key.year for line in account.lines if line.free < 0} - years_with_payments
 
 
-def given_way(account: Account, change: Mapping[Key, int]) -> dict[int, int]:
+def sum_overruled_releases(account: Account, change: Mapping[Key, int]) -> dict[int, int]:
     """Sum, per year, the office's releases that a decision with these changes would void."""
-    lines = [replace(one, cut=one.cut - change.get(one.key, 0)) for one in account.lines]
-    years = overruled(replace(account, lines=lines))
-    return {year: sum(one.released for one in account.of(year)) for year in years}
+    lines = [replace(line, cut=line.cut - change.get(line.key, 0)) for line in account.lines]
+    years = list_overruled_years(replace(account, lines=lines))
+    return {year: sum(line.released for line in account.list_year_lines(year)) for year in years}
 
 
 def allocate_cuts(account: Account, cuts: Mapping[tuple[str, int], int]) -> dict[Key, int]:
@@ -448,17 +518,17 @@ def allocate_cuts(account: Account, cuts: Mapping[tuple[str, int], int]) -> dict
     office may have moved money, so the rest falls on the year's lines: first on what is not taken.
     """
     allocated = Counter(
-        {Key(*line): min(ore, account.line(Key(*line)).granted) for line, ore in cuts.items()}
+        {Key(*line): min(ore, account.get_line(Key(*line)).granted) for line, ore in cuts.items()}
     )
     for year, total in sum_by_key((year, ore) for (_, year), ore in cuts.items()).items():
-        lines = account.of(year)
+        lines = account.list_year_lines(year)
         for limits in (
             [line.granted - line.taken for line in lines],
             [line.granted for line in lines],
         ):
             remaining = total - sum(allocated[line.key] for line in lines)
             rooms = [limit - allocated[line.key] for line, limit in zip(lines, limits, strict=True)]
-            for index, share in _in_turn(remaining, enumerate(rooms)):
+            for index, share in _allocate_in_order(remaining, enumerate(rooms)):
                 allocated[lines[index].key] += share
     return dict(+allocated)
 
@@ -470,11 +540,11 @@ def revise_claim(claimed: int, owed_before: int, owed: int) -> int:
     return max(claimed - (owed_before - owed), 0)
 
 
-def check_struck(before: Account, after: Account, percent: int) -> None:
+def validate_voiding(before: Account, after: Account, percent: int) -> None:
     """Refuse to void an entry that later entries depend on."""
     for line in after.lines:
         year = line.key.year
-        allowed = max(move_limit(after, year, percent), moved_in(before, year))
-        overdrawn = line.free < min(before.line(line.key).free, 0)
-        if overdrawn or line.paid < 0 or (line.moved and moved_in(after, year) > allowed):
+        allowed = max(compute_move_limit(after, year, percent), sum_moved(before, year))
+        overdrawn = line.free < min(before.get_line(line.key).free, 0)
+        if overdrawn or line.paid < 0 or (line.moved and sum_moved(after, year) > allowed):
             raise DomainError("payment.needed", line=line.key)

@@ -13,7 +13,7 @@ from app.association.register.domain import CasePanel
 from app.association.register.services import map_decision_urls
 from app.funding.approvers.queries import find_confirmers, list_approvers
 from app.funding.initiatives import queries as initiatives
-from app.funding.initiatives.domain import InitiativePanel, owner
+from app.funding.initiatives.domain import InitiativePanel, has_applicant_role
 from app.funding.payments import domain, queries
 from app.funding.payments.domain import APPROVE_REQUEST, HANDLE_MONEY, WRITE_REQUEST, RequestState
 from app.funding.payments.domain.years import list_columns
@@ -32,28 +32,39 @@ if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
 
 
-def writes(session: Session, actor: Actor, found: Initiative) -> bool:
+def can_write_request(session: Session, actor: Actor, initiative: Initiative) -> bool:
     """Return whether the actor may write payment requests; a mere commenter may not."""
-    return actor.may(WRITE_REQUEST, reports.writers(session, found))
+    return actor.may(WRITE_REQUEST, reports.load_writer_access(session, initiative))
 
 
 def places(grants: Iterable[Application]) -> dict[int, str]:
     """Map application ids to the URL where the user can read each one's §."""
-    cited = {one.id: one.decision_cited for one in grants}
-    found = map_decision_urls(db.session(), require_actor(), set(cited.values()))
-    return {application_id: found.get(one, "") for application_id, one in cited.items()}
+    cited = {application.id: application.decision_cited for application in grants}
+    url_by_decision = map_decision_urls(db.session(), require_actor(), set(cited.values()))
+    return {
+        application_id: url_by_decision.get(decision, "")
+        for application_id, decision in cited.items()
+    }
 
 
-def tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
+def list_payment_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """List the actor's tasks about payments, for the association or as an owner."""
-    own = initiatives.initiatives(session, actor, everything=False) if owner(actor, None) else ()
+    own_initiatives = (
+        initiatives.list_initiatives(session, actor, everything=False)
+        if has_applicant_role(actor, None)
+        else ()
+    )
     return [
-        *(task for _, task in _of_association(session, actor)),
-        *(task for found in own for task in _of_owner(session, actor, found)),
+        *(task for _, task in _iter_association_tasks(session, actor)),
+        *(
+            task
+            for initiative in own_initiatives
+            for task in _iter_owner_tasks(session, actor, initiative)
+        ),
     ]
 
 
-def _of_association(session: Session, actor: Actor) -> Iterator[tuple[int, Task]]:
+def _iter_association_tasks(session: Session, actor: Actor) -> Iterator[tuple[int, Task]]:
     """Yield the tasks of the office and the chairs, each with its initiative's id."""
     if not actor.may(APPROVE_REQUEST):
         return
@@ -61,48 +72,56 @@ def _of_association(session: Session, actor: Actor) -> Iterator[tuple[int, Task]
     states = (
         domain.WITH_ASSOCIATION | {RequestState.APPROVED} if handles else domain.WITH_ASSOCIATION
     )
-    for row in queries.requests_in(session, states):
-        if task := _of_request(session, actor, row):
-            yield row.initiative_id, task
-    for one in queries.doubted(session):
-        if any(seat.person_id == actor.person_id for seat in queries.second_persons(session, one)):
-            own: dict[str, Any] = {"initiative_id": one.initiative_id, "entry_id": one.id}
+    for payment_request in queries.list_requests_in_states(session, states):
+        if task := _build_request_task(session, actor, payment_request):
+            yield payment_request.initiative_id, task
+    for payment in queries.list_payments_to_void(session):
+        if any(
+            seat.person_id == actor.person_id
+            for seat in queries.list_void_confirmers(session, payment)
+        ):
+            url_args: dict[str, Any] = {
+                "initiative_id": payment.initiative_id,
+                "entry_id": payment.id,
+            }
             text = (
-                f"Ta ställning till makuleringen av {format_kronor(abs(one.ore))} "
-                f"för {one.initiative.name}"
+                f"Ta ställning till makuleringen av {format_kronor(abs(payment.ore))} "
+                f"för {payment.initiative.name}"
             )
-            href = url_for("money.strike", kind="betalning", **own)
-            yield one.initiative_id, Task(text, href, mine=True)
-    yield from _of_office(session) if handles else ()
+            href = url_for("money.strike", kind="betalning", **url_args)
+            yield payment.initiative_id, Task(text, href, mine=True)
+    yield from _iter_office_tasks(session) if handles else ()
 
 
-def _of_office(session: Session) -> Iterator[tuple[int, Task]]:
-    for initiative in queries.payments_missing(session):
+def _iter_office_tasks(session: Session) -> Iterator[tuple[int, Task]]:
+    for initiative in queries.list_with_missing_payments(session):
         href = url_for("money.earlier", initiative_id=initiative.id)
         yield (
             initiative.id,
             Task(f"Registrera vad som redan är utbetalt till {initiative.name}", href),
         )
-    for initiative, _, settled in queries.ending(session):
+    for initiative, _, settled in queries.list_ending_initiatives(session):
         if not settled:
             href = url_for("money.settle", initiative_id=initiative.id)
             yield initiative.id, Task(f"Slutreglera {initiative.name}", href)
-        elif _squared(session, initiative):
+        elif _is_fully_settled(session, initiative):
             href = url_for("followup.initiative", initiative_id=initiative.id)
             yield (
                 initiative.id,
                 Task(f"Avsluta {initiative.name}: allt är redovisat och betalt", href),
             )
-    for initiative in dict.fromkeys([*queries.lowered(session), *queries.list_revised(session)]):
-        if (ore := queries.account(session, initiative).owed) and not queries.claims(
-            session, initiative
-        ):
+    for initiative in dict.fromkeys(
+        [*queries.list_lowered_initiatives(session), *queries.list_revised(session)]
+    ):
+        if (
+            ore := queries.get_account(session, initiative).owed
+        ) and not queries.list_outstanding_claims(session, initiative):
             href = url_for("money.claim", initiative_id=initiative.id)
             yield (
                 initiative.id,
                 Task(f"Återkräv {format_kronor(ore)} för {initiative.name}", href),
             )
-    for claim in queries.claims(session):
+    for claim in queries.list_outstanding_claims(session):
         text = (
             f"Bevaka återbetalningen av {format_kronor(claim.outstanding)} "
             f"för {claim.initiative.name}"
@@ -111,11 +130,17 @@ def _of_office(session: Session) -> Iterator[tuple[int, Task]]:
         yield claim.initiative_id, Task(text, href, claim.due_on, others=True)
 
 
-def _squared(session: Session, found: Initiative) -> bool:
+def _is_fully_settled(session: Session, initiative: Initiative) -> bool:
     """Return whether nothing remains to be requested, paid or repaid."""
-    states = {one.state for one in queries.requests(session, found)}
-    unpaid = RequestState.APPROVED in states or queries.open_request(session, found)
-    return not (unpaid or queries.claims(session, found) or queries.account(session, found).left)
+    states = {
+        payment_request.state for payment_request in queries.list_requests(session, initiative)
+    }
+    unpaid = RequestState.APPROVED in states or queries.find_open_request(session, initiative)
+    return not (
+        unpaid
+        or queries.list_outstanding_claims(session, initiative)
+        or queries.get_account(session, initiative).left
+    )
 
 
 def _find_approver_task(session: Session, actor: Actor, request_name: str) -> Task | None:
@@ -130,106 +155,153 @@ def _find_approver_task(session: Session, actor: Actor, request_name: str) -> Ta
     return task if actor.may(HANDLE_MONEY) else None
 
 
-def _of_request(session: Session, actor: Actor, row: PaymentRequest) -> Task | None:
-    name = f"rekvisition {row.number} för {row.initiative.name}"
-    if row.payment is None:
-        in_turn = queries.in_turn(session, row)
-        if not in_turn:
+def _build_request_task(
+    session: Session, actor: Actor, payment_request: PaymentRequest
+) -> Task | None:
+    name = f"rekvisition {payment_request.number} för {payment_request.initiative.name}"
+    if payment_request.payment is None:
+        next_approvers = queries.list_next_approvers(session, payment_request)
+        if not next_approvers:
             return _find_approver_task(session, actor, name)
-        asked = any(one.person_id == actor.person_id for one in in_turn)
-        if not asked or queries.awaited_reports(session, row.initiative):
+        is_actors_turn = any(seat.person_id == actor.person_id for seat in next_approvers)
+        if not is_actors_turn or queries.check_overdue_reports(session, payment_request.initiative):
             return None
-        text = f"{domain.STEP_WORDS[domain.NEXT_STEP[row.state]]} {name}, {row.amount_words}"
-        return Task(text, row.place, mine=row.state is RequestState.CHECKED)
-    if queries.faults(session, row):
-        return Task(f"Stoppa {name}: beloppet ryms inte längre", row.place, mine=True)
-    if listed := row.payment.listed:
-        href = url_for("payments.show_list", number=listed.number)
-        return Task(f"Registrera när utbetalningslista {listed.number} är betald", href)
+        text = (
+            f"{domain.STEP_WORDS[domain.NEXT_STEP[payment_request.state]]} {name}, "
+            f"{payment_request.amount_words}"
+        )
+        return Task(text, payment_request.place, mine=payment_request.state is RequestState.CHECKED)
+    if queries.check_request(session, payment_request):
+        return Task(f"Stoppa {name}: beloppet ryms inte längre", payment_request.place, mine=True)
+    if payment_list := payment_request.payment.listed:
+        href = url_for("payments.show_list", number=payment_list.number)
+        return Task(f"Registrera när utbetalningslista {payment_list.number} är betald", href)
     return Task("Skapa en utbetalningslista till ekonomibyrån", url_for("payments.index"))
 
 
-def _of_owner(session: Session, actor: Actor, found: Initiative) -> Iterator[Task]:
-    if actor.person_id not in reports.writers(session, found).owner_side:
+def _iter_owner_tasks(session: Session, actor: Actor, initiative: Initiative) -> Iterator[Task]:
+    if actor.person_id not in reports.load_writer_access(session, initiative).owner_side:
         return
-    for claim in queries.claims(session, found):
-        text = f"Återbetala {format_kronor(claim.outstanding)} för {found.name}"
-        yield Task(text, url_for("money.show", initiative_id=found.id), claim.due_on, mine=True)
-    row = queries.open_request(session, found)
-    if row is None:
-        money = queries.account(session, found)
-        due = queries.due_now(session, found, money)
-        unsure = money.owed or queries.unrecorded(session, found, money)
-        if due.ore and not unsure and not any(queries.lowering(session, found).values()):
-            href = url_for("requisitions.write", initiative_id=found.id)
+    for claim in queries.list_outstanding_claims(session, initiative):
+        text = f"Återbetala {format_kronor(claim.outstanding)} för {initiative.name}"
+        yield Task(
+            text, url_for("money.show", initiative_id=initiative.id), claim.due_on, mine=True
+        )
+    open_request = queries.find_open_request(session, initiative)
+    if open_request is None:
+        account = queries.get_account(session, initiative)
+        due = queries.compute_due_now(session, initiative, account)
+        is_uncertain = account.owed or queries.may_have_unrecorded_payments(
+            session, initiative, account
+        )
+        if (
+            due.ore
+            and not is_uncertain
+            and not any(queries.map_lowering_changes(session, initiative).values())
+        ):
+            href = url_for("requisitions.write", initiative_id=initiative.id)
             yield Task(
-                f"Rekvirera upp till {format_kronor(due.ore)} för {found.name}", href, mine=True
+                f"Rekvirera upp till {format_kronor(due.ore)} för {initiative.name}",
+                href,
+                mine=True,
             )
-    elif row.state in domain.WITH_OWNER:
-        verb = "Ändra och skicka in" if row.sent_on else "Skicka in"
-        yield Task(f"{verb} rekvisition {row.number} för {found.name}", row.place, mine=True)
+    elif open_request.state in domain.WITH_OWNER:
+        verb = "Ändra och skicka in" if open_request.sent_on else "Skicka in"
+        yield Task(
+            f"{verb} rekvisition {open_request.number} för {initiative.name}",
+            open_request.place,
+            mine=True,
+        )
 
 
-def summary(session: Session, found: Initiative, actor: Actor) -> dict[str, Any]:
+def build_money_summary(session: Session, initiative: Initiative, actor: Actor) -> dict[str, Any]:
     """Build the template values shared by the initiative's page and its money page."""
-    money, rows = queries.account(session, found), queries.requests(session, found)
-    writer = writes(session, actor, found)
+    account, payment_requests = (
+        queries.get_account(session, initiative),
+        queries.list_requests(session, initiative),
+    )
+    can_write = can_write_request(session, actor, initiative)
     return {
-        "money": money,
-        "waiting": sum(one.ore for one in rows if one.state in domain.WITH_ASSOCIATION),
-        "claims": withhold_notes(session, actor, queries.claims(session, found)),
-        "may_request": writer and money.left and not any(one.state in domain.OPEN for one in rows),
+        "money": account,
+        "waiting": sum(
+            payment_request.ore
+            for payment_request in payment_requests
+            if payment_request.state in domain.WITH_ASSOCIATION
+        ),
+        "claims": withhold_notes(
+            session, actor, queries.list_outstanding_claims(session, initiative)
+        ),
+        "may_request": can_write
+        and account.left
+        and not any(payment_request.state in domain.OPEN for payment_request in payment_requests),
         "requests": [
-            _link(one) for one in rows if one.sent_on or (writer and one.state in domain.OPEN)
+            _build_request_link(payment_request)
+            for payment_request in payment_requests
+            if payment_request.sent_on or (can_write and payment_request.state in domain.OPEN)
         ],
     }
 
 
-def _link(row: PaymentRequest) -> PanelLink:
-    note = row.amount_words + (f", inskickad {row.sent_on}" if row.sent_on else "")
-    kind, state = row.tag
-    return PanelLink(f"Rekvisition {row.number}", row.place, note, state, kind)
+def _build_request_link(payment_request: PaymentRequest) -> PanelLink:
+    note = payment_request.amount_words + (
+        f", inskickad {payment_request.sent_on}" if payment_request.sent_on else ""
+    )
+    kind, state = payment_request.tag
+    return PanelLink(
+        f"Rekvisition {payment_request.number}", payment_request.place, note, state, kind
+    )
 
 
-def former_requests(session: Session, application_id: int, actor: Actor) -> list[PanelLink]:
+def list_former_request_links(
+    session: Session, application_id: int, actor: Actor
+) -> list[PanelLink]:
     """List links to the requests that were the actor's before the initiative changed owner."""
-    found = initiatives.initiative_of(session, application_id)
+    initiative = initiatives.find_initiative_for_application(session, application_id)
     return [
-        _link(row)
-        for row in (queries.requests(session, found) if found else ())
-        if any(one.id == actor.person_id for one in queries.former_payees(session, row))
+        _build_request_link(payment_request)
+        for payment_request in (queries.list_requests(session, initiative) if initiative else ())
+        if any(
+            person.id == actor.person_id
+            for person in queries.list_former_payees(session, payment_request)
+        )
     ]
 
 
-def initiative_panel(session: Session, found: Initiative, actor: Actor) -> InitiativePanel:
+def build_money_panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativePanel:
     """Build the initiative page's panel with yearly amounts, requests and the user's tasks."""
-    to_do = (
-        *(task for of, task in _of_association(session, actor) if of == found.id),
-        *_of_owner(session, actor, found),
+    panel_tasks = (
+        *(
+            task
+            for initiative_id, task in _iter_association_tasks(session, actor)
+            if initiative_id == initiative.id
+        ),
+        *_iter_owner_tasks(session, actor, initiative),
     )
-    values = summary(session, found, actor)
+    values = build_money_summary(session, initiative, actor)
     values |= {
-        "years": queries.list_year_accounts(session, found, values["money"]),
+        "years": queries.list_year_accounts(session, initiative, values["money"]),
         "columns": list_columns(),
     }
-    return InitiativePanel(20, "funding/payments/_panel.html", values, to_do)
+    return InitiativePanel(20, "funding/payments/_panel.html", values, panel_tasks)
 
 
-def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+def build_payments_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Build the case page's panel of payments funded by the case's decisions."""
     links = []
-    shown = actor.may(domain.SEE_PAYMENTS) and initiatives.granted_in(session, case.id)
-    for one in queries.paid_by_case(session, case.id) if shown else ():
-        own = [part for part in one.parts if part.application.case_id == case.id]
-        cited = ", ".join(dict.fromkeys(part.application.paragraph_label for part in own))
-        page = url_for("money.show", initiative_id=one.initiative_id)
+    is_visible = actor.may(domain.SEE_PAYMENTS) and initiatives.find_application_id_for_case(
+        session, case.id
+    )
+    for payment in queries.list_payments_for_case(session, case.id) if is_visible else ():
+        case_parts = [part for part in payment.parts if part.application.case_id == case.id]
+        cited = ", ".join(dict.fromkeys(part.application.paragraph_label for part in case_parts))
+        account_url = url_for("money.show", initiative_id=payment.initiative_id)
         links.append(
             PanelLink(
-                one.name,
-                one.request.place if one.request else page,
-                f"{format_kronor(sum(part.ore for part in own))} enligt {cited}",
-                f"Betald {one.paid_on}" if one.paid_on else "Attesterad",
-                "done" if one.paid_on else "current",
+                payment.name,
+                payment.request.place if payment.request else account_url,
+                f"{format_kronor(sum(part.ore for part in case_parts))} enligt {cited}",
+                f"Betald {payment.paid_on}" if payment.paid_on else "Attesterad",
+                "done" if payment.paid_on else "current",
             )
         )
     return CasePanel("Betalningar", tuple(links))

@@ -42,34 +42,34 @@ pages = Blueprint("money", __name__, url_prefix="/insatser/<int:initiative_id>/p
 def show(initiative_id: int) -> ViewResponse:
     """Show an initiative's budget lines, payments and changes, and what each § has paid."""
     session, actor = db.session(), require_actor()
-    found = initiatives.initiative_for(session, actor, initiative_id, READ_MONEY)
-    grants = [one.application for one in initiatives.grants(session, found)]
+    initiative = initiatives.get_permitted_initiative(session, actor, initiative_id, READ_MONEY)
+    grants = [grant.application for grant in initiatives.list_grants(session, initiative)]
     cutting = [
-        one
-        for one, years in queries.lowering(session, found).items()
-        if years and one.awaits_agreement
+        change
+        for change, years in queries.map_lowering_changes(session, initiative).items()
+        if years and change.awaits_agreement
     ]
-    summary = routes.summary(session, found, actor)
+    summary = routes.build_money_summary(session, initiative, actor)
     return render_template(
         "funding/payments/account.html",
-        initiative=found,
+        initiative=initiative,
         **summary,
-        unrecorded=queries.unrecorded(session, found, summary["money"]),
-        payments=withhold_notes(session, actor, queries.payments(session, found)),
-        paid=read_initiative(session, found).total(Measure.PAID_FOR_YEAR),
-        changes=withhold_notes(session, actor, queries.line_changes(session, found)),
-        strikable=queries.strikable(session, found),
-        plan=initiatives.planned_payments(session, found),
+        unrecorded=queries.may_have_unrecorded_payments(session, initiative, summary["money"]),
+        payments=withhold_notes(session, actor, queries.list_payments(session, initiative)),
+        paid=read_initiative(session, initiative).total(Measure.PAID_FOR_YEAR),
+        changes=withhold_notes(session, actor, queries.list_line_changes(session, initiative)),
+        strikable=queries.map_voidable_entries(session, initiative),
+        plan=initiatives.list_planned_payments(session, initiative),
         grants=grants,
         cutting=cutting,
         places=routes.places([*grants, *cutting]),
         events=[
             entry
-            for entry in initiatives.list_events(session, actor, found)
+            for entry in initiatives.list_events(session, actor, initiative)
             if entry.action.startswith("economy.")
         ],
         handles=actor.may(HANDLE_MONEY),
-        unsettled=found in queries.unsettled(session),
+        unsettled=initiative in queries.map_unsettled_initiatives(session),
     )
 
 
@@ -78,121 +78,141 @@ def show(initiative_id: int) -> ViewResponse:
 def workbook(initiative_id: int) -> ViewResponse:
     """Download the initiative's payments as an Excel file."""
     session, actor = db.session(), require_actor()
-    initiative = initiatives.initiative_for(session, actor, initiative_id, READ_MONEY)
-    payments = withhold_notes(session, actor, queries.payments(session, initiative))
-    content = documents.payments_as_xlsx("Betalningar", payments)
+    initiative = initiatives.get_permitted_initiative(session, actor, initiative_id, READ_MONEY)
+    payments = withhold_notes(session, actor, queries.list_payments(session, initiative))
+    content = documents.render_paid_payments("Betalningar", payments)
     return download_xlsx(content, f"Betalningar {clean_filename_part(initiative.name)}")
 
 
-def _load(initiative_id: int) -> tuple[Initiative, rules.Account]:
-    found = initiatives.initiative_for(db.session(), require_actor(), initiative_id, HANDLE_MONEY)
-    return found, queries.account(db.session(), found)
-
-
-def _enters(form: forms.StepForm, act: Callable[..., Any], found: Initiative, **given: Any) -> bool:
-    entry = adjusting.Adjusting(
-        require_actor(), found, form.expected_version, form.service_kwargs.get("note", "")
+def _load_initiative_and_account(initiative_id: int) -> tuple[Initiative, rules.Account]:
+    initiative = initiatives.get_permitted_initiative(
+        db.session(), require_actor(), initiative_id, HANDLE_MONEY
     )
-    return form.run_service(act, entry, **given)
+    return initiative, queries.get_account(db.session(), initiative)
 
 
-def _ask(form: forms.StepForm, template: str, found: Initiative, **values: Any) -> ViewResponse:
-    form.version.data = queries.version(db.session(), found)
-    return form.render(template, initiative=found, **values)
+def _run_adjustment(
+    form: forms.StepForm, service: Callable[..., Any], initiative: Initiative, **kwargs: Any
+) -> bool:
+    adjustment = adjusting.Adjustment(
+        require_actor(), initiative, form.expected_version, form.service_kwargs.get("note", "")
+    )
+    return form.run_service(service, adjustment, **kwargs)
+
+
+def _render_adjustment_form(
+    form: forms.StepForm, template: str, initiative: Initiative, **values: Any
+) -> ViewResponse:
+    form.version.data = queries.get_account_version(db.session(), initiative)
+    return form.render(template, initiative=initiative, **values)
 
 
 @pages.route("/omfordela", methods=GET_POST)
 @requires(HANDLE_MONEY)
 def move(initiative_id: int) -> ViewResponse:
     """Move money between two costs, within the office's limit."""
-    found, money = _load(initiative_id)
-    years = [year for year in money.years if money.of(year)[1:]]
-    lines = {one.key.field: one for year in years for one in money.of(year)}
+    initiative, account = _load_initiative_and_account(initiative_id)
+    years = [year for year in account.years if account.list_year_lines(year)[1:]]
+    lines = {line.key.field: line for year in years for line in account.list_year_lines(year)}
     form = forms.MoveForm()
     form.source.choices = form.target.choices = {"": "Välj kostnad"} | {
-        name: f"{one.key} ({format_kronor(one.in_force)})" for name, one in lines.items()
+        name: f"{line.key} ({format_kronor(line.in_force)})" for name, line in lines.items()
     }
     if form.validate_on_submit():
-        ends = {"source": lines[form.source.data].key, "target": lines[form.target.data].key}
-        if _enters(form, adjusting.move, found, ore=form.amount.data or 0, **ends):
-            return flash_and_redirect("Medlen är flyttade.", ".show", initiative_id=found.id)
+        move_keys = {"source": lines[form.source.data].key, "target": lines[form.target.data].key}
+        if _run_adjustment(
+            form, adjusting.move_between_lines, initiative, ore=form.amount.data or 0, **move_keys
+        ):
+            return flash_and_redirect("Medlen är flyttade.", ".show", initiative_id=initiative.id)
     percent = organisation.get_charter(db.session()).move_percent
     limits = [
         (
             year,
-            format_kronor(rules.move_limit(money, year, percent)),
-            format_kronor(rules.moved_in(money, year)),
+            format_kronor(rules.compute_move_limit(account, year, percent)),
+            format_kronor(rules.sum_moved(account, year)),
         )
         for year in years
     ]
-    return _ask(form, "funding/payments/move.html", found, percent=percent, limits=limits)
+    return _render_adjustment_form(
+        form, "funding/payments/move.html", initiative, percent=percent, limits=limits
+    )
 
 
 @pages.route("/tidigare", methods=GET_POST)
 @requires(HANDLE_MONEY)
 def earlier(initiative_id: int) -> ViewResponse:
     """Enter a payment that was made without a request in Klubba, or note that none was."""
-    found, money = _load(initiative_id)
+    initiative, account = _load_initiative_and_account(initiative_id)
     if request.form.get("do") == "nothing":
-        if _enters(forms.StepForm(), adjusting.nothing_earlier, found):
+        if _run_adjustment(forms.StepForm(), adjusting.record_no_earlier_payments, initiative):
             flash("Det är registrerat att inget har betalats ut tidigare.", "success")
         else:
             flash(format_error(DomainError("payment.changed")), "info")
-        return redirect_to(".show", initiative_id=found.id)
-    form = forms.with_lines(forms.EarlierForm, money.lines, {})
-    if form.validate_on_submit() and _enters(
-        form, adjusting.enter_earlier, found, amounts=form.amounts, day=form.day.data
+        return redirect_to(".show", initiative_id=initiative.id)
+    form = forms.build_lines_form(forms.EarlierForm, account.lines, {})
+    if form.validate_on_submit() and _run_adjustment(
+        form, adjusting.record_earlier_payment, initiative, amounts=form.amounts, day=form.day.data
     ):
-        return flash_and_redirect("Utbetalningen är registrerad.", ".show", initiative_id=found.id)
-    asks = queries.unrecorded(db.session(), found, money)
-    return _ask(form, "funding/payments/enter.html", found, kind="earlier", asks=asks)
+        return flash_and_redirect(
+            "Utbetalningen är registrerad.", ".show", initiative_id=initiative.id
+        )
+    may_be_unrecorded = queries.may_have_unrecorded_payments(db.session(), initiative, account)
+    return _render_adjustment_form(
+        form, "funding/payments/enter.html", initiative, kind="earlier", asks=may_be_unrecorded
+    )
 
 
 @pages.route("/aterfor", methods=GET_POST)
 @requires(HANDLE_MONEY)
 def release(initiative_id: int) -> ViewResponse:
     """Release money that will not be requested back to the frame."""
-    found, money = _load(initiative_id)
-    spare = {one.key: one.spare for one in money.lines}
-    form = forms.with_lines(forms.ReleaseForm, money.lines, spare)
-    if form.validate_on_submit() and _enters(form, adjusting.release, found, amounts=form.amounts):
+    initiative, account = _load_initiative_and_account(initiative_id)
+    spare = {line.key: line.spare for line in account.lines}
+    form = forms.build_lines_form(forms.ReleaseForm, account.lines, spare)
+    if form.validate_on_submit() and _run_adjustment(
+        form, adjusting.release_to_frame, initiative, amounts=form.amounts
+    ):
         return flash_and_redirect(
-            "Medlen är återförda till ramen.", ".show", initiative_id=found.id
+            "Medlen är återförda till ramen.", ".show", initiative_id=initiative.id
         )
-    return _ask(form, "funding/payments/enter.html", found, kind="release")
+    return _render_adjustment_form(form, "funding/payments/enter.html", initiative, kind="release")
 
 
 @pages.route("/aterbetalning", methods=GET_POST)
 @requires(HANDLE_MONEY)
 def repayment(initiative_id: int) -> ViewResponse:
     """Enter a repayment from the owner."""
-    found, money = _load(initiative_id)
-    claims = queries.claims(db.session(), found)
-    expected = all(one.outstanding == money.owed for one in claims)
-    owed = {one.key: one.owed for one in money.lines if expected}
-    form = forms.with_lines(forms.RepaymentForm, money.lines, owed)
-    if form.validate_on_submit() and _enters(
+    initiative, account = _load_initiative_and_account(initiative_id)
+    claims = queries.list_outstanding_claims(db.session(), initiative)
+    matches_claims = all(open_claim.outstanding == account.owed for open_claim in claims)
+    owed = {line.key: line.owed for line in account.lines if matches_claims}
+    form = forms.build_lines_form(forms.RepaymentForm, account.lines, owed)
+    if form.validate_on_submit() and _run_adjustment(
         form,
-        adjusting.enter_repayment,
-        found,
+        adjusting.record_repayment,
+        initiative,
         amounts=form.amounts,
         day=form.day.data,
         to_frame=form.goes_to.data == "frame",
     ):
         return flash_and_redirect(
-            "Återbetalningen är registrerad.", ".show", initiative_id=found.id
+            "Återbetalningen är registrerad.", ".show", initiative_id=initiative.id
         )
-    return _ask(form, "funding/payments/enter.html", found, kind="repayment", claims=claims)
+    return _render_adjustment_form(
+        form, "funding/payments/enter.html", initiative, kind="repayment", claims=claims
+    )
 
 
-def _claim_form(money: rules.Account, note: str = "") -> forms.ClaimForm:
-    data = {"amount": money.owed or None, "day": clock.today() + TIME_TO_REPAY, "note": note}
-    form = forms.ClaimForm(data={**data, **forms.giro_fields(queries.own_giro(db.session()))})
+def _build_claim_form(account: rules.Account, note: str = "") -> forms.ClaimForm:
+    initial = {"amount": account.owed or None, "day": clock.today() + TIME_TO_REPAY, "note": note}
+    form = forms.ClaimForm(
+        data={**initial, **forms.split_giro_account(queries.get_association_giro(db.session()))}
+    )
     form.giro.label.text = "Förbundets gironummer"
     return form
 
 
-def _claim(form: forms.ClaimForm) -> adjusting.Claim:
+def _read_claim(form: forms.ClaimForm) -> adjusting.Claim:
     giro = form.giro_kind.data, form.giro.data or ""
     return adjusting.Claim(form.amount.data or 0, form.day.data, *giro)
 
@@ -201,42 +221,58 @@ def _claim(form: forms.ClaimForm) -> adjusting.Claim:
 @requires(HANDLE_MONEY)
 def claim(initiative_id: int) -> ViewResponse:
     """Register a claim for repayment from the owner."""
-    found, money = _load(initiative_id)
-    form = _claim_form(money)
-    if form.validate_on_submit() and _enters(form, adjusting.claim_back, found, claim=_claim(form)):
-        return flash_and_redirect("Återkravet är registrerat.", ".show", initiative_id=found.id)
-    return _ask_back(form, found, money=money, settles=False)
+    initiative, account = _load_initiative_and_account(initiative_id)
+    form = _build_claim_form(account)
+    if form.validate_on_submit() and _run_adjustment(
+        form, adjusting.claim_repayment, initiative, claim=_read_claim(form)
+    ):
+        return flash_and_redirect(
+            "Återkravet är registrerat.", ".show", initiative_id=initiative.id
+        )
+    return _render_claim_form(form, initiative, money=account, settles=False)
 
 
 @pages.route("/slutreglera", methods=GET_POST)
 @requires(HANDLE_MONEY)
 def settle(initiative_id: int) -> ViewResponse:
     """Settle payments against the final report, claiming back what was not used."""
-    found, money = _load(initiative_id)
-    if found not in queries.unsettled(db.session()):
+    initiative, account = _load_initiative_and_account(initiative_id)
+    if initiative not in queries.map_unsettled_initiatives(db.session()):
         flash(format_error(DomainError("payment.not_final")), "info")
-        return redirect_to(".show", initiative_id=found.id)
-    if money.unknown:
+        return redirect_to(".show", initiative_id=initiative.id)
+    if account.unknown:
         flash(format_error(DomainError("payment.unknown")), "info")
-        return redirect_to(".earlier", initiative_id=found.id)
-    claims = queries.claims(db.session(), found)
-    form, offset = forms.StepForm(), min(money.owed, money.left)
-    money = money.paying(rules.set_off(money))
-    if money.owed and not claims:
+        return redirect_to(".earlier", initiative_id=initiative.id)
+    claims = queries.list_outstanding_claims(db.session(), initiative)
+    form, offset = forms.StepForm(), min(account.owed, account.left)
+    account = account.with_parts_paid(rules.compute_set_off(account))
+    if account.owed and not claims:
         waived = "utan-krav" in request.args
-        usual = "Enligt slutrapporten har medlen inte använts."
-        form = forms.NoteForm() if waived else _claim_form(money, usual)
+        default_note = "Enligt slutrapporten har medlen inte använts."
+        form = forms.NoteForm() if waived else _build_claim_form(account, default_note)
     if form.validate_on_submit():
-        asked = _claim(form) if isinstance(form, forms.ClaimForm) else None
-        if _enters(form, adjusting.settle, found, claim=asked):
-            return flash_and_redirect("Insatsen är slutreglerad.", ".show", initiative_id=found.id)
-    return _ask_back(form, found, money=money, settles=True, claims=claims, offset=offset)
+        new_claim = _read_claim(form) if isinstance(form, forms.ClaimForm) else None
+        if _run_adjustment(form, adjusting.settle_initiative, initiative, claim=new_claim):
+            return flash_and_redirect(
+                "Insatsen är slutreglerad.", ".show", initiative_id=initiative.id
+            )
+    return _render_claim_form(
+        form, initiative, money=account, settles=True, claims=claims, offset=offset
+    )
 
 
-def _ask_back(form: forms.StepForm, found: Initiative, **values: Any) -> ViewResponse:
-    paid = {one.request.payee for one in queries.payments(db.session(), found) if one.request}
-    return _ask(
-        form, "funding/payments/claim.html", found, former=sorted(paid - {found.owner}), **values
+def _render_claim_form(form: forms.StepForm, initiative: Initiative, **values: Any) -> ViewResponse:
+    payees = {
+        payment.request.payee
+        for payment in queries.list_payments(db.session(), initiative)
+        if payment.request
+    }
+    return _render_adjustment_form(
+        form,
+        "funding/payments/claim.html",
+        initiative,
+        former=sorted(payees - {initiative.owner}),
+        **values,
     )
 
 
@@ -245,32 +281,42 @@ def _ask_back(form: forms.StepForm, found: Initiative, **values: Any) -> ViewRes
 def strike(initiative_id: int, kind: str, entry_id: int) -> ViewResponse:
     """Void an entry that the office has made; a payment needs a second person."""
     session, actor = db.session(), require_actor()
-    found = initiatives.initiative_for(session, actor, initiative_id, APPROVE_REQUEST)
-    row = queries.strikable(session, found).get((kind, entry_id))
-    if row is None:
+    initiative = initiatives.get_permitted_initiative(
+        session, actor, initiative_id, APPROVE_REQUEST
+    )
+    entry = queries.map_voidable_entries(session, initiative).get((kind, entry_id))
+    if entry is None:
         raise NotFound("Posten finns inte, eller är redan makulerad.")
-    if isinstance(row, Payment) and row.doubted_by_id and actor.may(APPROVE_REQUEST):
-        return _confirm(found, row)
+    if isinstance(entry, Payment) and entry.doubted_by_id and actor.may(APPROVE_REQUEST):
+        return _confirm_or_reject_voiding(initiative, entry)
     if not actor.may(HANDLE_MONEY):
         abort(403)
-    asks, form = isinstance(row, Payment), forms.NoteForm()
-    act = adjusting.ask_to_strike if asks else adjusting.strike
-    if form.validate_on_submit() and _enters(form, act, found, row=row):
-        told = (
-            "Posten makuleras när en person till har bekräftat." if asks else "Posten är makulerad."
+    needs_second_person, form = isinstance(entry, Payment), forms.NoteForm()
+    service = adjusting.request_voiding if needs_second_person else adjusting.void_entry
+    if form.validate_on_submit() and _run_adjustment(form, service, initiative, row=entry):
+        message = (
+            "Posten makuleras när en person till har bekräftat."
+            if needs_second_person
+            else "Posten är makulerad."
         )
-        return flash_and_redirect(told, ".show", initiative_id=found.id)
-    return _ask(form, "funding/payments/strike.html", found, row=row, asks=asks)
+        return flash_and_redirect(message, ".show", initiative_id=initiative.id)
+    return _render_adjustment_form(
+        form, "funding/payments/strike.html", initiative, row=entry, asks=needs_second_person
+    )
 
 
-def _confirm(found: Initiative, row: Payment) -> ViewResponse:
+def _confirm_or_reject_voiding(initiative: Initiative, payment: Payment) -> ViewResponse:
     form, keeps = forms.StepForm(), request.form.get("do") == "keep"
     if form.validate_on_submit():
-        entry = adjusting.Adjusting(
-            require_actor(), found, form.expected_version, "" if keeps else row.doubt
+        adjustment = adjusting.Adjustment(
+            require_actor(), initiative, form.expected_version, "" if keeps else payment.doubt
         )
-        if form.run_service(adjusting.let_stand if keeps else adjusting.strike, entry, row=row):
-            told = "Posten står kvar." if keeps else "Posten är makulerad."
-            return flash_and_redirect(told, ".show", initiative_id=found.id)
-    own = row.doubted_by_id == require_actor().person_id
-    return _ask(form, "funding/payments/strike.html", found, row=row, own=own)
+        if form.run_service(
+            adjusting.reject_voiding if keeps else adjusting.void_entry, adjustment, row=payment
+        ):
+            message = "Posten står kvar." if keeps else "Posten är makulerad."
+            return flash_and_redirect(message, ".show", initiative_id=initiative.id)
+    is_own_request = payment.doubted_by_id == require_actor().person_id
+    return _render_adjustment_form(
+        form, "funding/payments/strike.html", initiative, row=payment, own=is_own_request
+    )

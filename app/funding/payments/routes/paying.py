@@ -23,55 +23,81 @@ from app.kernel.http.web import ViewResponse, download_xlsx, flash_and_redirect,
 pages = Blueprint("payments", __name__, url_prefix="/utbetalningar")
 
 
-def _year() -> int:
+def _get_year_or_404() -> int:
     year = request.args.get("ar", clock.today().year, type=int)
-    if year not in queries.years(db.session()):
+    if year not in queries.list_payment_years(db.session()):
         raise NotFound("Inget är beviljat eller betalt det året.")
     return year
 
 
-def _version_of(rows: Iterable[PaymentRequest]) -> int:
-    return editing.content_version([(row.id, row.version_id) for row in rows])
+def _compute_list_version(payment_requests: Iterable[PaymentRequest]) -> int:
+    return editing.content_version(
+        [(payment_request.id, payment_request.version_id) for payment_request in payment_requests]
+    )
 
 
-def _link(row: PaymentRequest) -> PanelLink:
+def _build_request_link(payment_request: PaymentRequest) -> PanelLink:
     """Build a request's list row, noting anything that blocks it."""
-    session, (kind, word) = db.session(), row.tag
-    note, held = f"{row.amount_words} till {row.payee}, {row.giro.lower()}", []
-    note += " (nytt konto)" if row.account_confirmed_by_id else ""
-    if row.state in WITH_ASSOCIATION and (held := queries.awaited_reports(session, row.initiative)):
-        kind, word = "warning", "Väntar på rapport"
-    elif row.state in WITH_ASSOCIATION and row.initiative.payments_missing:
-        kind, word = "warning", "Tidigare utbetalningar okända"
-    elif row.state is RequestState.APPROVED and (held := queries.faults(session, row)):
-        kind, word = "late", "Ryms inte längre"
-    text = f"{row.initiative.name}, rekvisition {row.number}"
-    return PanelLink(text, row.place, ". ".join([note, *map(format_error, held[:1])]), word, kind)
+    session, (kind, label) = db.session(), payment_request.tag
+    note, blockers = (
+        (
+            f"{payment_request.amount_words} till {payment_request.payee}, "
+            f"{payment_request.giro.lower()}"
+        ),
+        [],
+    )
+    note += " (nytt konto)" if payment_request.account_confirmed_by_id else ""
+    if payment_request.state in WITH_ASSOCIATION and (
+        blockers := queries.check_overdue_reports(session, payment_request.initiative)
+    ):
+        kind, label = "warning", "Väntar på rapport"
+    elif payment_request.state in WITH_ASSOCIATION and payment_request.initiative.payments_missing:
+        kind, label = "warning", "Tidigare utbetalningar okända"
+    elif payment_request.state is RequestState.APPROVED and (
+        blockers := queries.check_request(session, payment_request)
+    ):
+        kind, label = "late", "Ryms inte längre"
+    text = f"{payment_request.initiative.name}, rekvisition {payment_request.number}"
+    return PanelLink(
+        text,
+        payment_request.place,
+        ". ".join([note, *map(format_error, blockers[:1])]),
+        label,
+        kind,
+    )
 
 
 @pages.get("")
 @requires(SEE_PAYMENTS)
 def index() -> ViewResponse:
     """Show the pending requests, the payment lists and the payments made during a year."""
-    session, year = db.session(), _year()
-    waiting = queries.requests_in(session, WITH_ASSOCIATION | {RequestState.RETURNED})
-    approved = queries.requests_in(session, {RequestState.APPROVED})
+    session, year = db.session(), _get_year_or_404()
+    waiting = queries.list_requests_in_states(session, WITH_ASSOCIATION | {RequestState.RETURNED})
+    approved = queries.list_requests_in_states(session, {RequestState.APPROVED})
     listable = [row for row in approved if requesting.can_be_listed(session, row)]
-    paid = withhold_notes(session, require_actor(), queries.paid_in(session, year))
+    paid = withhold_notes(session, require_actor(), queries.list_paid_in_year(session, year))
     return render_template(
         "funding/payments/index.html",
-        waiting=[_link(one) for one in waiting],
-        approved=[_link(one) for one in approved if one.payment and not one.payment.list_id],
+        waiting=[_build_request_link(payment_request) for payment_request in waiting],
+        approved=[
+            _build_request_link(payment_request)
+            for payment_request in approved
+            if payment_request.payment and not payment_request.payment.list_id
+        ],
         to_list=sum(row.gross_ore for row in listable),
-        list_version=_version_of(listable),
-        lists=queries.payment_lists(session, year),
-        claims=withhold_notes(session, require_actor(), queries.claims(session)),
+        list_version=_compute_list_version(listable),
+        lists=queries.list_payment_lists(session, year),
+        claims=withhold_notes(session, require_actor(), queries.list_outstanding_claims(session)),
         payments=paid,
         heading=Measure.PAID_IN_YEAR.heading(year),
         total=read_grants(session, [year]).total(Measure.PAID_IN_YEAR, year),
-        places=routes.places(grant for one in paid for grant in one.grants),
+        places=routes.places(grant for payment in paid for grant in payment.grants),
         year=year,
-        years=[one for one in queries.years(session) if one <= clock.today().year],
+        years=[
+            listed_year
+            for listed_year in queries.list_payment_years(session)
+            if listed_year <= clock.today().year
+        ],
         handles=require_actor().may(HANDLE_MONEY),
     )
 
@@ -80,9 +106,11 @@ def index() -> ViewResponse:
 @requires(SEE_PAYMENTS)
 def workbook() -> ViewResponse:
     """Download a year's payments as an Excel file."""
-    year = _year()
-    paid = withhold_notes(db.session(), require_actor(), queries.paid_in(db.session(), year))
-    content = documents.payments_as_xlsx(f"Betalningar {year}", paid)
+    year = _get_year_or_404()
+    paid = withhold_notes(
+        db.session(), require_actor(), queries.list_paid_in_year(db.session(), year)
+    )
+    content = documents.render_paid_payments(f"Betalningar {year}", paid)
     return download_xlsx(content, f"Betalningar {year}")
 
 
@@ -90,14 +118,17 @@ def workbook() -> ViewResponse:
 @requires(SEE_PAYMENTS)
 def by_initiative() -> ViewResponse:
     """Show the granted, paid and remaining amounts per initiative for a year."""
-    session, year = db.session(), _year()
-    every, years = queries.of_year(session, year), queries.years(session)
+    session, year = db.session(), _get_year_or_404()
+    accounts, years = (
+        queries.list_accounts_for_year(session, year),
+        queries.list_payment_years(session),
+    )
     return render_template(
         "funding/payments/year.html",
-        every=every,
+        every=accounts,
         year=year,
         years=years,
-        labels=label_activities(money.activity for *_, money in every),
+        labels=label_activities(account.activity for *_, account in accounts),
         columns=list_columns(year),
     )
 
@@ -106,9 +137,11 @@ def by_initiative() -> ViewResponse:
 @requires(SEE_PAYMENTS)
 def year_workbook() -> ViewResponse:
     """Download a year's amounts per initiative as an Excel file."""
-    year = _year()
+    year = _get_year_or_404()
     title = f"Beviljat och utbetalt {year}"
-    content = documents.year_as_xlsx(title, year, queries.of_year(db.session(), year))
+    content = documents.render_year_summary(
+        title, year, queries.list_accounts_for_year(db.session(), year)
+    )
     return download_xlsx(content, title)
 
 
@@ -116,42 +149,46 @@ def year_workbook() -> ViewResponse:
 @requires(HANDLE_MONEY)
 def make_list() -> ViewResponse:
     """Put the approved requests on a new payment list."""
-    approved = queries.requests_in(db.session(), {RequestState.APPROVED})
+    approved = queries.list_requests_in_states(db.session(), {RequestState.APPROVED})
     listable = [row for row in approved if requesting.can_be_listed(db.session(), row)]
-    form = forms.StepForm(version=_version_of(listable))
+    form = forms.StepForm(version=_compute_list_version(listable))
     if listable and form.is_stale():
         return redirect_to(".index")
-    made = form.run_for_result(requesting.make_list, actor=require_actor())
-    if made is None:
+    payment_list = form.run_for_result(requesting.create_payment_list, actor=require_actor())
+    if payment_list is None:
         flash(form.general_errors[0], "info")
         return redirect_to(".index")
-    return flash_and_redirect("Listan är klar att hämta.", ".show_list", number=made.number)
+    return flash_and_redirect("Listan är klar att hämta.", ".show_list", number=payment_list.number)
 
 
 @pages.get("/listor/<int:number>")
 @requires(SEE_PAYMENTS)
 def show_list(number: int) -> ViewResponse:
     """Show one payment list."""
-    return _list_page(queries.payment_list(db.session(), number), forms.PaidForm())
+    return _render_list_page(queries.get_payment_list(db.session(), number), forms.PaidForm())
 
 
 @pages.post("/listor/<int:number>")
 @requires(HANDLE_MONEY)
 def list_paid(number: int) -> ViewResponse:
     """Record that the accounting firm has paid a payment list."""
-    listed, form = queries.payment_list(db.session(), number), forms.PaidForm()
+    payment_list, form = queries.get_payment_list(db.session(), number), forms.PaidForm()
     if form.validate_on_submit() and form.run_service(
-        requesting.mark_list_paid, actor=require_actor(), listed=listed, day=form.day.data
+        requesting.mark_list_paid, actor=require_actor(), listed=payment_list, day=form.day.data
     ):
         return flash_and_redirect("Listan är registrerad som betald.", ".show_list", number=number)
-    return _list_page(listed, form)
+    return _render_list_page(payment_list, form)
 
 
-def _list_page(listed: PaymentList, form: forms.PaidForm) -> ViewResponse:
+def _render_list_page(payment_list: PaymentList, form: forms.PaidForm) -> ViewResponse:
     return form.render(
         "funding/payments/list.html",
-        listed=listed,
-        rows=[_link(one.request) for one in listed.payments if one.request],
+        listed=payment_list,
+        rows=[
+            _build_request_link(payment.request)
+            for payment in payment_list.payments
+            if payment.request
+        ],
         handles=require_actor().may(HANDLE_MONEY),
     )
 
@@ -160,5 +197,7 @@ def _list_page(listed: PaymentList, form: forms.PaidForm) -> ViewResponse:
 @requires(SEE_PAYMENTS)
 def list_workbook(number: int) -> ViewResponse:
     """Download a payment list in Excel, for the accounting firm."""
-    content = documents.list_as_xlsx(db.session(), queries.payment_list(db.session(), number))
+    content = documents.render_payment_list(
+        db.session(), queries.get_payment_list(db.session(), number)
+    )
     return download_xlsx(content, f"Utbetalningslista {number}")

@@ -15,7 +15,14 @@ from app.documents.files.domain import DOCX
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import documents, domain, forms, queries, routes
 from app.funding.payments.domain import RequestEvent, RequestState
-from app.funding.payments.domain.account import Account, Due, Key, ahead, spread, unpayable
+from app.funding.payments.domain.account import (
+    Account,
+    Due,
+    Key,
+    check_payable,
+    compute_ahead_of_plan,
+    spread_over_lines,
+)
 from app.funding.payments.models import PaymentRequest
 from app.funding.payments.services import requesting
 from app.kernel.core import clock
@@ -51,8 +58,12 @@ class _Step:
 
 
 _STEPS = {
-    _E.SEND: _Step(forms.SendForm, requesting.send, "Skicka in rekvisitionen på {}", "inskickad"),
-    _E.CHECK: _Step(forms.CheckForm, requesting.check, "Lämna {} till attest", "granskad"),
+    _E.SEND: _Step(
+        forms.SendForm, requesting.submit_request, "Skicka in rekvisitionen på {}", "inskickad"
+    ),
+    _E.CHECK: _Step(
+        forms.CheckForm, requesting.mark_request_checked, "Lämna {} till attest", "granskad"
+    ),
     _E.APPROVE: _Step(
         forms.ApprovalForm, requesting.approve_strongly, "Attestera {}", "attesterad"
     ),
@@ -65,13 +76,17 @@ _STEPS = {
     ),
     _E.RETURN: _Step(
         forms.NoteForm,
-        requesting.send_back,
+        requesting.return_request,
         "Skicka tillbaka rekvisitionen",
         "tillbakaskickad",
         "Be insatsägaren ändra något",
     ),
-    _E.REFUSE: _Step(forms.NoteForm, requesting.refuse, "Avslå rekvisitionen", "avslagen", "Avslå"),
-    _E.STOP: _Step(forms.StopForm, requesting.stop, "Stoppa utbetalningen", "stoppad", "Stoppa"),
+    _E.REFUSE: _Step(
+        forms.NoteForm, requesting.refuse_request, "Avslå rekvisitionen", "avslagen", "Avslå"
+    ),
+    _E.STOP: _Step(
+        forms.StopForm, requesting.stop_payment, "Stoppa utbetalningen", "stoppad", "Stoppa"
+    ),
     _E.UNPAY: _Step(
         forms.NoteForm,
         requesting.mark_unpaid,
@@ -80,37 +95,48 @@ _STEPS = {
         "Betalningen gick inte igenom, eller dagen är fel",
     ),
     _E.WITHDRAW: _Step(
-        forms.StepForm, requesting.withdraw, "Återta rekvisitionen", "återtagen", "Återta"
+        forms.StepForm, requesting.withdraw_request, "Återta rekvisitionen", "återtagen", "Återta"
     ),
 }
 
 
-def _load(initiative_id: int, number: int, needed: Permission) -> PaymentRequest:
+def _get_request_or_404(initiative_id: int, number: int, permission: Permission) -> PaymentRequest:
     """Return a request that the user may access; an unsent one is private to its writers."""
     session = db.session()
-    if needed is not domain.ACT_ON_REQUEST:
-        for row in queries.requests(session, initiatives.initiative(session, initiative_id)):
-            if row.number == number and _was_mine(row):
-                return row
-    found = initiatives.initiative_for(session, require_actor(), initiative_id, needed)
-    row = queries.request(session, found, number)
-    if not row.sent_on and not routes.writes(session, require_actor(), found):
+    if permission is not domain.ACT_ON_REQUEST:
+        for payment_request in queries.list_requests(
+            session, initiatives.get_initiative(session, initiative_id)
+        ):
+            if payment_request.number == number and _is_former_payee(payment_request):
+                return payment_request
+    initiative = initiatives.get_permitted_initiative(
+        session, require_actor(), initiative_id, permission
+    )
+    payment_request = queries.get_request(session, initiative, number)
+    if not payment_request.sent_on and not routes.can_write_request(
+        session, require_actor(), initiative
+    ):
         raise NotFound
-    return row
+    return payment_request
 
 
-def _was_mine(row: PaymentRequest) -> bool:
+def _is_former_payee(payment_request: PaymentRequest) -> bool:
     return any(
-        one.id == require_actor().person_id for one in queries.former_payees(db.session(), row)
+        person.id == require_actor().person_id
+        for person in queries.list_former_payees(db.session(), payment_request)
     )
 
 
-def _is_closed(row: PaymentRequest) -> bool:
+def _is_text_withheld(payment_request: PaymentRequest) -> bool:
     """Return whether a confidential request's texts are hidden from the user (rule O3)."""
     session, actor = db.session(), require_actor()
-    judges = row.state in domain.NEXT_STEP and actor.may(domain.APPROVE_REQUEST)
-    own = routes.writes(session, actor, row.initiative) or _was_mine(row)
-    return not (judges or own or actor.may(READ_REGISTER)) and queries.is_marked(session, row)
+    is_approver = payment_request.state in domain.NEXT_STEP and actor.may(domain.APPROVE_REQUEST)
+    is_on_owner_side = routes.can_write_request(
+        session, actor, payment_request.initiative
+    ) or _is_former_payee(payment_request)
+    return not (
+        is_approver or is_on_owner_side or actor.may(READ_REGISTER)
+    ) and queries.is_request_confidential(session, payment_request)
 
 
 @pages.route("/rekvirera", methods=GET_POST)
@@ -118,78 +144,113 @@ def _is_closed(row: PaymentRequest) -> bool:
 def write(initiative_id: int) -> ViewResponse:
     """Write a new payment request, prefilled from the agreement, or edit the open one."""
     session, actor = db.session(), require_actor()
-    found = initiatives.initiative_for(session, actor, initiative_id, domain.WRITE_REQUEST)
-    if not routes.writes(session, actor, found):
+    initiative = initiatives.get_permitted_initiative(
+        session, actor, initiative_id, domain.WRITE_REQUEST
+    )
+    if not routes.can_write_request(session, actor, initiative):
         abort(403)
-    row = queries.open_request(session, found)
-    if row and row.state not in domain.WITH_OWNER and request.method != "POST":
-        flash(format_error(DomainError("payment.one_at_a_time", number=row.number)), "info")
-        return redirect_to(".show", initiative_id=found.id, number=row.number)
-    money = queries.account(session, found)
-    likely = money.if_used(queries.reported(session, found))
-    due = queries.due_now(session, found, likely)
-    due = Due() if money.unknown else due._replace(ore=min(due.ore, money.net_left))
-    form = _request_form(
-        row, money, spread(likely, due.ore), queries.payee(session, found), found.owner
+    open_request = queries.find_open_request(session, initiative)
+    if open_request and open_request.state not in domain.WITH_OWNER and request.method != "POST":
+        flash(
+            format_error(DomainError("payment.one_at_a_time", number=open_request.number)), "info"
+        )
+        return redirect_to(".show", initiative_id=initiative.id, number=open_request.number)
+    account = queries.get_account(session, initiative)
+    expected_account = account.with_usage(queries.map_reported_usage(session, initiative))
+    due = queries.compute_due_now(session, initiative, expected_account)
+    due = Due() if account.unknown else due._replace(ore=min(due.ore, account.net_left))
+    form = _build_request_form(
+        open_request,
+        account,
+        spread_over_lines(expected_account, due.ore),
+        queries.load_payee(session, initiative),
+        initiative.owner,
     )
     form.file.flags.optional = not actor.may(domain.HANDLE_MONEY)
-    if form.validate_on_submit() and form.fits(unpayable(money, form.amounts)):
+    if form.validate_on_submit() and form.add_errors_and_check(
+        check_payable(account, form.amounts)
+    ):
         saved = form.run_for_result(
-            requesting.save,
+            requesting.save_request,
             actor=actor,
-            found=found,
-            asked=form.asked,
-            uploads=_new_files(form, row),
+            initiative=initiative,
+            content_entered=form.asked,
+            uploads=_list_new_uploads(form, open_request),
             removed=form.removed.data or (),
             **form.service_kwargs,
         )
         if saved:
-            return redirect_to(".show", initiative_id=found.id, number=saved.number)
-        form.version.data = row.version_id if row else 0
+            return redirect_to(".show", initiative_id=initiative.id, number=saved.number)
+        form.version.data = open_request.version_id if open_request else 0
     return form.render(
         "funding/payments/write.html",
-        initiative=found,
-        row=row,
+        initiative=initiative,
+        row=open_request,
         due=due,
-        money=money,
-        waits=_listed(found.id, queries.list_holds(session, found, money)),
+        money=account,
+        waits=_build_error_links(initiative.id, queries.list_holds(session, initiative, account)),
     )
 
 
-def _new_files(form: forms.RequestForm, row: PaymentRequest | None) -> list[tuple[str, bytes]]:
+def _list_new_uploads(
+    form: forms.RequestForm, payment_request: PaymentRequest | None
+) -> list[tuple[str, bytes]]:
     """Return the uploads that are not already attached, as after a double submit."""
-    staying = [one for one in (row.files if row else ()) if one.id not in (form.removed.data or ())]
-    known = {one.file_version.sha256 for one in staying}
-    files = [(one.filename, one.read()) for one in form.uploads]
-    return [one for one in files if sha256(one[1]).hexdigest() not in known]
+    remaining_files = [
+        attachment
+        for attachment in (payment_request.files if payment_request else ())
+        if attachment.id not in (form.removed.data or ())
+    ]
+    attached_hashes = {attachment.file_version.sha256 for attachment in remaining_files}
+    files = [(upload.filename, upload.read()) for upload in form.uploads]
+    return [
+        name_and_content
+        for name_and_content in files
+        if sha256(name_and_content[1]).hexdigest() not in attached_hashes
+    ]
 
 
-def _request_form(
-    row: PaymentRequest | None,
-    money: Account,
+def _build_request_form(
+    payment_request: PaymentRequest | None,
+    account: Account,
     due: dict[Key, int],
-    known: queries.Payee,
+    payee: queries.Payee,
     owner: str,
 ) -> forms.RequestForm:
-    amounts = row.amounts if row else due
+    amounts = payment_request.amounts if payment_request else due
     # A coming year's money is offered once the plan has reached it.
-    last = max([clock.today().year, *(key.year for key in (*amounts, *due))])
+    last_year = max([clock.today().year, *(key.year for key in (*amounts, *due))])
     lines = [
-        one
-        for one in money.lines
-        if one.key.year <= last
-        and (money.left_in(one.key.year) or one.key in amounts or request.form.get(one.key.field))
+        line
+        for line in account.lines
+        if line.key.year <= last_year
+        and (
+            account.compute_requestable(line.key.year)
+            or line.key in amounts
+            or request.form.get(line.key.field)
+        )
     ]
-    data: dict[str, Any] = {"signatory": known.signatory}
-    data |= forms.giro_fields(next(iter(known.giros), ""))
-    if row:
-        data |= {"version": row.version_id, "purpose": row.purpose, "reference": row.reference}
-        data |= {"invoice_number": row.invoice_number, "vat": row.vat_ore or None}
-    if row and row.payee == owner:
-        data |= {"signatory": row.signatory, **forms.giro_fields(row.giro)}
-    form = forms.with_lines(forms.RequestForm, lines, amounts, **data)
+    initial: dict[str, Any] = {"signatory": payee.signatory}
+    initial |= forms.split_giro_account(next(iter(payee.giros), ""))
+    if payment_request:
+        initial |= {
+            "version": payment_request.version_id,
+            "purpose": payment_request.purpose,
+            "reference": payment_request.reference,
+        }
+        initial |= {
+            "invoice_number": payment_request.invoice_number,
+            "vat": payment_request.vat_ore or None,
+        }
+    if payment_request and payment_request.payee == owner:
+        initial |= {
+            "signatory": payment_request.signatory,
+            **forms.split_giro_account(payment_request.giro),
+        }
+    form = forms.build_lines_form(forms.RequestForm, lines, amounts, **initial)
     form.removed.choices = {
-        str(one.id): one.file_version.filename for one in (row.files if row else ())
+        str(attachment.id): attachment.file_version.filename
+        for attachment in (payment_request.files if payment_request else ())
     }
     return form
 
@@ -198,113 +259,145 @@ def _request_form(
 @requires(domain.READ_MONEY)
 def show(initiative_id: int, number: int) -> ViewResponse:
     """Show a payment request, with the steps that the user can take."""
-    return _page(_load(initiative_id, number, domain.READ_MONEY))
+    return _render_request_page(_get_request_or_404(initiative_id, number, domain.READ_MONEY))
 
 
 @pages.post("/rekvisitioner/<int:number>")
 @requires(domain.ACT_ON_REQUEST)
 def step(initiative_id: int, number: int) -> ViewResponse:
     """Apply the step that the pressed button names to a payment request."""
-    row = _load(initiative_id, number, domain.ACT_ON_REQUEST)
-    event = next((one for one in _STEPS if one == request.form.get("do")), None)
-    if event is None or event not in _permitted(row):
+    payment_request = _get_request_or_404(initiative_id, number, domain.ACT_ON_REQUEST)
+    event = next((candidate for candidate in _STEPS if candidate == request.form.get("do")), None)
+    if event is None or event not in _list_permitted_events(payment_request):
         abort(403)
-    chosen = _STEPS[event]
-    form = chosen.form(prefix=event)
-    if form.run_on_submit(chosen.act, row=row):
-        told = f"Rekvisitionen är {chosen.done}."
-        return flash_and_redirect(told, ".show", initiative_id=initiative_id, number=number)
-    form.version.data = row.version_id
-    return _page(row, {event: form})
+    chosen_step = _STEPS[event]
+    form = chosen_step.form(prefix=event)
+    if form.run_on_submit(chosen_step.act, row=payment_request):
+        message = f"Rekvisitionen är {chosen_step.done}."
+        return flash_and_redirect(message, ".show", initiative_id=initiative_id, number=number)
+    form.version.data = payment_request.version_id
+    return _render_request_page(payment_request, {event: form})
 
 
-def _permitted(row: PaymentRequest) -> set[RequestEvent]:
+def _list_permitted_events(payment_request: PaymentRequest) -> set[RequestEvent]:
     session, actor = db.session(), require_actor()
-    found: set[RequestEvent] = set()
-    if routes.writes(session, actor, row.initiative):
-        found |= {_E.SEND, _E.WITHDRAW}
+    events: set[RequestEvent] = set()
+    if routes.can_write_request(session, actor, payment_request.initiative):
+        events |= {_E.SEND, _E.WITHDRAW}
     if actor.may(domain.APPROVE_REQUEST):
-        found |= {_E.CHECK, _E.APPROVE, _E.RETURN, _E.REFUSE, _E.STOP}
+        events |= {_E.CHECK, _E.APPROVE, _E.RETURN, _E.REFUSE, _E.STOP}
     if actor.may(domain.HANDLE_MONEY):
-        found |= {_E.PAY, _E.UNPAY}
-    return found
+        events |= {_E.PAY, _E.UNPAY}
+    return events
 
 
-def _page(
-    row: PaymentRequest, sent: dict[RequestEvent, forms.StepForm] | None = None
+def _render_request_page(
+    payment_request: PaymentRequest,
+    submitted_forms: dict[RequestEvent, forms.StepForm] | None = None,
 ) -> ViewResponse:
-    session, actor, found, sent = db.session(), require_actor(), row.initiative, sent or {}
-    is_open, money = row.state in domain.OPEN, queries.account(session, found)
-    faults = queries.faults(session, row) if is_open or row.state is RequestState.APPROVED else []
-    waits = queries.list_holds(session, found, money) if is_open else []
-    hands = queries.hands(session, row, actor.person_id)
+    session, actor, initiative, submitted_forms = (
+        db.session(),
+        require_actor(),
+        payment_request.initiative,
+        submitted_forms or {},
+    )
+    is_open, account = (
+        payment_request.state in domain.OPEN,
+        queries.get_account(session, initiative),
+    )
+    errors = (
+        queries.check_request(session, payment_request)
+        if is_open or payment_request.state is RequestState.APPROVED
+        else []
+    )
+    holds = queries.list_holds(session, initiative, account) if is_open else []
+    participants = queries.load_participants(session, payment_request, actor.person_id)
     reasons = {
-        event: domain.REQUEST_MACHINE.blocking_reasons(row.state, event, hands)
-        for event in _permitted(row).intersection(domain.REQUEST_MACHINE.allowed_events(row.state))
+        event: domain.REQUEST_MACHINE.blocking_reasons(payment_request.state, event, participants)
+        for event in _list_permitted_events(payment_request).intersection(
+            domain.REQUEST_MACHINE.allowed_events(payment_request.state)
+        )
     }
-    if row.state in domain.WITH_OWNER and not row.files and actor.person_id not in hands.owner_side:
-        faults += [DomainError("payment.no_original")] if _E.SEND in reasons else []
-    held = {_E.SEND: faults, _E.CHECK: faults + waits, _E.APPROVE: faults + waits}
-    fresh = {"version": row.version_id, "day": clock.today()}
+    if (
+        payment_request.state in domain.WITH_OWNER
+        and not payment_request.files
+        and actor.person_id not in participants.owner_side
+    ):
+        errors += [DomainError("payment.no_original")] if _E.SEND in reasons else []
+    blockers_by_event = {_E.SEND: errors, _E.CHECK: errors + holds, _E.APPROVE: errors + holds}
+    initial = {"version": payment_request.version_id, "day": clock.today()}
     if _E.CHECK in reasons:
-        codes = (other.project_code for other in queries.requests(session, found))
-        fresh["project_code"] = next(filter(None, codes), "")
+        codes = (other.project_code for other in queries.list_requests(session, initiative))
+        initial["project_code"] = next(filter(None, codes), "")
     offered = [
-        (event, one, sent.get(event) or one.form(formdata=None, prefix=event, data=fresh))
-        for event, one in _STEPS.items()
-        if reasons.get(event) == [] and not held.get(event)
+        (
+            event,
+            step_spec,
+            submitted_forms.get(event) or step_spec.form(formdata=None, prefix=event, data=initial),
+        )
+        for event, step_spec in _STEPS.items()
+        if reasons.get(event) == [] and not blockers_by_event.get(event)
     ]
-    inside = actor.may(domain.READ_MONEY, initiatives.access(session, found))
-    grants = documents.grants_of(session, row)
-    judged = row.state in domain.NEXT_STEP and _E.RETURN in reasons
-    new_giro = judged and requesting.must_confirm_account(session, actor, row)
-    return next(iter(sent.values()), forms.StepForm(formdata=None)).render(
+    can_read_money = actor.may(domain.READ_MONEY, initiatives.load_access(session, initiative))
+    grants = documents.list_paying_grants(session, payment_request)
+    is_reviewing = payment_request.state in domain.NEXT_STEP and _E.RETURN in reasons
+    new_giro = is_reviewing and requesting.must_confirm_account(session, actor, payment_request)
+    return next(iter(submitted_forms.values()), forms.StepForm(formdata=None)).render(
         "funding/payments/request.html",
-        initiative=found,
-        row=row,
-        d=row.frozen if row.payment else documents.table(money, row.amounts),
-        steps=_progress(row),
+        initiative=initiative,
+        row=payment_request,
+        d=payment_request.frozen
+        if payment_request.payment
+        else documents.build_request_table(account, payment_request.amounts),
+        steps=_build_step_rows(payment_request),
         offered=offered,
         factors=load_second_factors(session, actor.user_id) if _E.APPROVE in reasons else None,
-        is_unconfirmed=actor.person_id in hands.unconfirmed,
+        is_unconfirmed=actor.person_id in participants.unconfirmed,
         edits=_E.SEND in reasons,
-        confirms=new_giro or bool(row.payment and row.payment.listed),
-        hindrances=_listed(found.id, faults + waits) if inside else [],
-        cautions=cautions(session, actor, row, money) if judged else [],
+        confirms=new_giro or bool(payment_request.payment and payment_request.payment.listed),
+        hindrances=_build_error_links(initiative.id, errors + holds) if can_read_money else [],
+        cautions=list_approver_warnings(session, actor, payment_request, account)
+        if is_reviewing
+        else [],
         why_not=[format_error(DomainError(codes[0])) for codes in reasons.values() if codes],
-        in_turn=queries.in_turn(session, row) if row.state in domain.NEXT_STEP else [],
+        in_turn=queries.list_next_approvers(session, payment_request)
+        if payment_request.state in domain.NEXT_STEP
+        else [],
         grants=grants,
         places=routes.places(grants),
-        reads_files=actor.may(domain.READ_EVIDENCE, initiatives.access(session, found))
-        or _was_mine(row),
-        inside=inside,
-        closed=_is_closed(row),
-        events=audit_log.list_entries(session, row),
+        reads_files=actor.may(domain.READ_EVIDENCE, initiatives.load_access(session, initiative))
+        or _is_former_payee(payment_request),
+        inside=can_read_money,
+        closed=_is_text_withheld(payment_request),
+        events=audit_log.list_entries(session, payment_request),
     )
 
 
-def _listed(initiative_id: int, faults: list[DomainError]) -> list[dict[str, str]]:
+def _build_error_links(initiative_id: int, errors: list[DomainError]) -> list[dict[str, str]]:
     """Format errors as page rows, each linked to where it can be fixed."""
     return [
-        {"text": format_error(fault), "href": _remedy(initiative_id, fault)} for fault in faults
+        {"text": format_error(error), "href": _build_remedy_url(initiative_id, error)}
+        for error in errors
     ]
 
 
-def _remedy(initiative_id: int, fault: DomainError) -> str:
-    if fault.code == "payment.earlier_unknown" and require_actor().may(domain.HANDLE_MONEY):
+def _build_remedy_url(initiative_id: int, error: DomainError) -> str:
+    if error.code == "payment.earlier_unknown" and require_actor().may(domain.HANDLE_MONEY):
         return url_for("money.earlier", initiative_id=initiative_id)
-    number = fault.details.get("number")
+    number = error.details.get("number")
     return url_for("reports.report", initiative_id=initiative_id, number=number) if number else ""
 
 
-def _progress(row: PaymentRequest) -> list[dict[str, str]]:
-    if row.state in {RequestState.REFUSED, RequestState.WITHDRAWN}:
+def _build_step_rows(payment_request: PaymentRequest) -> list[dict[str, str]]:
+    if payment_request.state in {RequestState.REFUSED, RequestState.WITHDRAWN}:
         return []
     days = {
-        "Skicka in": None if row.state in domain.WITH_OWNER else row.sent_on,
-        "Granskning": row.checked_on,
-        "Attest": row.approved_on,
-        "Utbetalning": row.payment.paid_on if row.payment else None,
+        "Skicka in": None
+        if payment_request.state in domain.WITH_OWNER
+        else payment_request.sent_on,
+        "Granskning": payment_request.checked_on,
+        "Attest": payment_request.approved_on,
+        "Utbetalning": payment_request.payment.paid_on if payment_request.payment else None,
     }
     dates = {label: day.isoformat() if day else "" for label, day in days.items()}
     return ui.stepper(dates, now=sum(map(bool, days.values())))
@@ -314,10 +407,10 @@ def _progress(row: PaymentRequest) -> list[dict[str, str]]:
 @requires(domain.READ_MONEY)
 def word(initiative_id: int, number: int) -> ViewResponse:
     """Download a payment request in Word."""
-    row = _load(initiative_id, number, domain.READ_MONEY)
-    if _is_closed(row):
+    payment_request = _get_request_or_404(initiative_id, number, domain.READ_MONEY)
+    if _is_text_withheld(payment_request):
         abort(403)
-    name, content = requesting.in_word(db.session(), row)
+    name, content = requesting.render_request_document(db.session(), payment_request)
     return download(content, filename=name, media_type=DOCX)
 
 
@@ -325,80 +418,102 @@ def word(initiative_id: int, number: int) -> ViewResponse:
 @requires(domain.READ_EVIDENCE)
 def evidence(initiative_id: int, number: int, file_id: int) -> ViewResponse:
     """Download one of a payment request's supporting files."""
-    row = _load(initiative_id, number, domain.READ_EVIDENCE)
-    if _is_closed(row):
+    payment_request = _get_request_or_404(initiative_id, number, domain.READ_EVIDENCE)
+    if _is_text_withheld(payment_request):
         abort(403)
-    own = (one.file_version for one in row.files if one.id == file_id)
-    return download_stored(db.or_404(next(own, None)))
+    matches = (
+        attachment.file_version for attachment in payment_request.files if attachment.id == file_id
+    )
+    return download_stored(db.or_404(next(matches, None)))
 
 
 _OVERDUE = timedelta(days=30)
 
 
-def cautions(session: Session, actor: Actor, row: PaymentRequest, money: Account) -> list[str]:
+def list_approver_warnings(
+    session: Session, actor: Actor, payment_request: PaymentRequest, account: Account
+) -> list[str]:
     """List the warnings about payee, amount and evidence for whoever reviews a request."""
-    return [*_payee(session, actor, row), *_amount(session, row, money), *_evidence(session, row)]
+    return [
+        *_iter_payee_warnings(session, actor, payment_request),
+        *_iter_amount_warnings(session, payment_request, account),
+        *_iter_evidence_warnings(session, payment_request),
+    ]
 
 
-def _payee(session: Session, actor: Actor, row: PaymentRequest) -> Iterator[str]:
-    found = row.initiative
-    if row.payee != found.owner:
-        yield f"Medlen går till {row.payee}, men insatsägare är nu {found.owner}."
-    elif row.giro not in queries.payee(session, found).giros:
-        confirmer = row.account_confirmed_by
-        checked = (
+def _iter_payee_warnings(
+    session: Session, actor: Actor, payment_request: PaymentRequest
+) -> Iterator[str]:
+    initiative = payment_request.initiative
+    if payment_request.payee != initiative.owner:
+        yield f"Medlen går till {payment_request.payee}, men insatsägare är nu {initiative.owner}."
+    elif payment_request.giro not in queries.load_payee(session, initiative).giros:
+        confirmer = payment_request.account_confirmed_by
+        confirmation_text = (
             f"{confirmer.name} har stämt av det."
             if confirmer
             else "Det stäms av med insatsägaren av någon annan än den som registrerade det."
         )
-        yield f"{row.giro} står inte i ansökan och har inte använts förut. {checked}"
-    for seat in queries.presidium(session):
+        yield f"{payment_request.giro} står inte i ansökan och har inte använts förut. {confirmation_text}"
+    for seat in queries.list_presidium(session):
         member = (seat.member_organisation or "").casefold()
-        if seat.person_id == actor.person_id and member and member in row.payee.casefold():
+        if (
+            seat.person_id == actor.person_id
+            and member
+            and member in payment_request.payee.casefold()
+        ):
             yield (
                 f"Du företräder {seat.member_organisation}, som får medlen. Lämna rekvisitionen "
                 "till någon annan om du är jävig."
             )
-    for claim in queries.claims(session, found):
+    for claim in queries.list_outstanding_claims(session, initiative):
         yield f"Insatsägaren har {format_kronor(claim.outstanding)} kvar att betala tillbaka."
 
 
-def _amount(session: Session, row: PaymentRequest, money: Account) -> Iterator[str]:
-    found = row.initiative
-    for change, years in queries.lowering(session, found).items():
-        for year in sorted(years & {key.year for key in row.amounts}):
+def _iter_amount_warnings(
+    session: Session, payment_request: PaymentRequest, account: Account
+) -> Iterator[str]:
+    initiative = payment_request.initiative
+    for change, years in queries.map_lowering_changes(session, initiative).items():
+        for year in sorted(years & {key.year for key in payment_request.amounts}):
             yield f"En ansökan om {change.kind_words.lower()} sänker beloppen för {year}."
-    for key, used in queries.reported(session, found).items():
-        if key in row.amounts and (after := money.line(key).taken + row.amounts[key]) > used:
+    for key, used in queries.map_reported_usage(session, initiative).items():
+        if (
+            key in payment_request.amounts
+            and (total_paid := account.get_line(key).taken + payment_request.amounts[key]) > used
+        ):
             yield (
                 f"{key}: enligt senaste rapporten har {format_kronor(used)} använts, "
                 "men sammanlagt "
-                f"{format_kronor(after)} skulle bli utbetalt."
+                f"{format_kronor(total_paid)} skulle bli utbetalt."
             )
-    due = queries.due_now(session, found, money)
-    for year, ore in ahead(money, due, row.amounts).items():
+    due = queries.compute_due_now(session, initiative, account)
+    for year, ore in compute_ahead_of_plan(account, due, payment_request.amounts).items():
         yield (
             f"Beloppet för {year} är {format_kronor(ore)} mer än utbetalningsplanen anger hittills."
         )
-    if money.owed and not queries.claims(session, found):
+    if account.owed and not queries.list_outstanding_claims(session, initiative):
         yield (
-            f"{format_kronor(money.owed)} för mycket är utbetalt för "
+            f"{format_kronor(account.owed)} för mycket är utbetalt för "
             "andra kostnader. Slutreglera först."
         )
-    if not money.parts and due.day and clock.today() - due.day > _OVERDUE:
+    if not account.parts and due.day and clock.today() - due.day > _OVERDUE:
         yield (
             f"Planens första utbetalning var {due.day}, men ingen är registrerad. Kontrollera i "
             "bokföringen att beloppet inte redan har betalats."
         )
 
 
-def _evidence(session: Session, row: PaymentRequest) -> Iterator[str]:
-    own = {one.file_version.sha256 for one in row.files}
-    if not own:
+def _iter_evidence_warnings(session: Session, payment_request: PaymentRequest) -> Iterator[str]:
+    file_hashes = {attachment.file_version.sha256 for attachment in payment_request.files}
+    if not file_hashes:
         yield "Inget underlag är bifogat."
-    for other in queries.requests(session, row.initiative):
-        same = own & {one.file_version.sha256 for one in other.files}
-        alike = (other.amounts, other.purpose) == (row.amounts, row.purpose)
-        if other.payment and not other.payment.struck_on and (same or alike):
-            what = "underlag" if same else "belopp och text"
-            yield f"Rekvisition {other.number} hade samma {what}."
+    for other in queries.list_requests(session, payment_request.initiative):
+        shared_files = file_hashes & {attachment.file_version.sha256 for attachment in other.files}
+        is_identical = (other.amounts, other.purpose) == (
+            payment_request.amounts,
+            payment_request.purpose,
+        )
+        if other.payment and not other.payment.struck_on and (shared_files or is_identical):
+            duplicate_kind = "underlag" if shared_files else "belopp och text"
+            yield f"Rekvisition {other.number} hade samma {duplicate_kind}."

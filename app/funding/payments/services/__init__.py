@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 
 from app.association.register import services as register
 from app.association.register.domain import RecordDirection
-from app.funding.applications.services import keep_text
+from app.funding.applications.services import store_text_file
 from app.funding.payments import domain, queries
 from app.funding.payments.domain.account import GrantedPart
 from app.funding.payments.models import Payment, PaymentPart, PaymentRequest
@@ -26,38 +26,44 @@ if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
 
 
-def lock_request(session: Session, row: PaymentRequest, version: int) -> None:
+def lock_request(session: Session, payment_request: PaymentRequest, version: int) -> None:
     """Lock a request's initiative; raise DomainError if the request's version has changed."""
-    queries.lock(session, row.initiative)
-    if row.version_id != version:
+    queries.lock_initiative(session, payment_request.initiative)
+    if payment_request.version_id != version:
         raise DomainError("payment.changed")
 
 
-def raise_first(faults: Iterable[DomainError]) -> None:
+def raise_first(errors: Iterable[DomainError]) -> None:
     """Raise the first of the errors, if there is any."""
-    for fault in faults:
-        raise fault
+    for error in errors:
+        raise error
 
 
-def advance(
-    session: Session, actor: Actor, row: PaymentRequest, event: domain.RequestEvent, sentence: str
+def advance_request(
+    session: Session,
+    actor: Actor,
+    payment_request: PaymentRequest,
+    event: domain.RequestEvent,
+    log_text: str,
 ) -> None:
     """Apply an event to a payment request's state machine, and log it."""
-    hands = queries.hands(session, row, actor.person_id)
-    audit_log.Transitioner(domain.REQUEST_MACHINE)(session, actor, row, event, sentence, hands)
+    participants = queries.load_participants(session, payment_request, actor.person_id)
+    audit_log.Transitioner(domain.REQUEST_MACHINE)(
+        session, actor, payment_request, event, log_text, participants
+    )
 
 
 def add_payment(
     session: Session,
     actor: Actor,
-    found: Initiative,
+    initiative: Initiative,
     kind: domain.PaymentKind,
     parts: Iterable[GrantedPart],
-    **more: Any,
+    **columns: Any,
 ) -> Payment:
     """Create a payment with its parts."""
-    made = Payment(
-        initiative_id=found.id,
+    payment = Payment(
+        initiative_id=initiative.id,
         kind=kind,
         made_on=clock.today(),
         made_by=actor.name,
@@ -65,23 +71,23 @@ def add_payment(
             PaymentPart(text=key.text, year=key.year, application_id=application_id, ore=ore)
             for key, application_id, ore in parts
         ],
-        **more,
+        **columns,
     )
-    session.add(made)
+    session.add(payment)
     session.flush()
-    return made
+    return payment
 
 
-def register_letter(
-    session: Session, actor: Actor | None, found: Initiative, title: str, text: str
+def register_outgoing_text(
+    session: Session, actor: Actor | None, initiative: Initiative, title: str, text: str
 ) -> None:
     """Register a text sent to the owner in the initiative's case (rule O2)."""
     register.register_record(
         session,
         actor=actor,
-        case_id=found.case_id,
+        case_id=initiative.case_id,
         direction=RecordDirection.OUT,
-        counterpart=found.owner,
+        counterpart=initiative.owner,
         content=title,
-        file_version_ids=[keep_text(session, actor, title, text).id],
+        file_version_ids=[store_text_file(session, actor, title, text).id],
     )

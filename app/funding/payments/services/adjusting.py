@@ -14,10 +14,20 @@ from app.funding.agreements.domain import SignedAgreement
 from app.funding.approvers.queries import find_unconfirmed
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import notifications, queries, services
-from app.funding.payments.domain import PaymentKind, account_number, refuse_personal_numbers
+from app.funding.payments.domain import (
+    PaymentKind,
+    format_giro_account,
+    require_no_personal_numbers,
+)
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, Key
-from app.funding.payments.models import LineChange, Payment, RepaymentClaim, Settlement, Strikable
+from app.funding.payments.models import (
+    LineChange,
+    Payment,
+    RepaymentClaim,
+    Settlement,
+    VoidableEntry,
+)
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -28,11 +38,11 @@ from app.kernel.mail.templating import render_email
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
 
-_note = audit_log.Recorder("economy")
+_record_audit = audit_log.Recorder("economy")
 
 
 @dataclass(frozen=True, slots=True)
-class Adjusting:
+class Adjustment:
     """Who adjusts which initiative's money and why, and the account version they saw."""
 
     actor: Actor
@@ -51,168 +61,212 @@ class Claim:
     giro: str
 
 
-def _open(session: Session, entry: Adjusting) -> Account:
-    queries.lock(session, entry.found)
-    if entry.version != queries.version(session, entry.found):
+def _lock_and_load_account(session: Session, adjustment: Adjustment) -> Account:
+    queries.lock_initiative(session, adjustment.found)
+    if adjustment.version != queries.get_account_version(session, adjustment.found):
         raise DomainError("payment.changed")
-    refuse_personal_numbers(note=entry.note)
-    return queries.account(session, entry.found)
+    require_no_personal_numbers(note=adjustment.note)
+    return queries.get_account(session, adjustment.found)
 
 
-def _log(session: Session, entry: Adjusting, action: str, did: str) -> None:
-    _note(session, entry.actor, entry.found, action, f"{did}: {entry.note}" if entry.note else did)
+def _log_adjustment(session: Session, adjustment: Adjustment, action: str, log_text: str) -> None:
+    _record_audit(
+        session,
+        adjustment.actor,
+        adjustment.found,
+        action,
+        f"{log_text}: {adjustment.note}" if adjustment.note else log_text,
+    )
 
 
-def _change(session: Session, entry: Adjusting, amounts: Mapping[Key, int], **more: Any) -> None:
+def _add_line_changes(
+    session: Session, adjustment: Adjustment, amounts: Mapping[Key, int], **columns: Any
+) -> None:
     session.add_all(
         LineChange(
-            initiative_id=entry.found.id,
+            initiative_id=adjustment.found.id,
             text=key.text,
             year=key.year,
             ore=ore,
-            note=entry.note or "Slutreglering",
+            note=adjustment.note or "Slutreglering",
             made_on=clock.today(),
-            made_by=entry.actor.name,
-            **more,
+            made_by=adjustment.actor.name,
+            **columns,
         )
         for key, ore in amounts.items()
         if ore > 0
     )
 
 
-def _refuse_while_signing(session: Session, found: Initiative) -> None:
-    if queries.agreement_is_out(session, found):
+def _require_no_offered_agreement(session: Session, initiative: Initiative) -> None:
+    if queries.has_offered_change_agreement(session, initiative):
         raise DomainError("payment.agreement_out")
 
 
-def move(session: Session, entry: Adjusting, *, source: Key, target: Key, ore: int) -> None:
+def move_between_lines(
+    session: Session, entry: Adjustment, *, source: Key, target: Key, ore: int
+) -> None:
     """Move money between two costs of a year; raises DomainError beyond the limit (rule MOVE)."""
-    money = _open(session, entry)
-    _refuse_while_signing(session, entry.found)
-    rules.check_move(money, source, target, ore, organisation.get_charter(session).move_percent)
+    account = _lock_and_load_account(session, entry)
+    _require_no_offered_agreement(session, entry.found)
+    rules.validate_move(
+        account, source, target, ore, organisation.get_charter(session).move_percent
+    )
     payment_id = None
-    if parts := rules.rebooked(money, source, target, ore):
-        kind, more = PaymentKind.REBOOKED, {"paid_on": clock.today(), "note": entry.note}
-        payment_id = services.add_payment(session, entry.actor, entry.found, kind, parts, **more).id
-    _change(session, entry, {source: ore}, target=target.text, payment_id=payment_id)
-    what = f"{format_kronor(ore)} från {source} till {target}"
-    _log(session, entry, "moved", f"flyttade {what}")
+    if parts := rules.compute_rebooking(account, source, target, ore):
+        kind, columns = PaymentKind.REBOOKED, {"paid_on": clock.today(), "note": entry.note}
+        payment_id = services.add_payment(
+            session, entry.actor, entry.found, kind, parts, **columns
+        ).id
+    _add_line_changes(session, entry, {source: ore}, target=target.text, payment_id=payment_id)
+    move_text = f"{format_kronor(ore)} från {source} till {target}"
+    _log_adjustment(session, entry, "moved", f"flyttade {move_text}")
     email = render_email(
         "funding/payments/email/budget_moved.txt",
         initiative=entry.found,
-        transfer=what,
+        transfer=move_text,
         note=entry.note,
     )
     notifications.queue_to_owner(session, entry.found, email)
 
 
-def release(session: Session, entry: Adjusting, *, amounts: Mapping[Key, int]) -> None:
+def release_to_frame(
+    session: Session, adjustment: Adjustment, *, amounts: Mapping[Key, int]
+) -> None:
     """Return unrequested money to the frame; raises DomainError on an invalid amount."""
-    services.raise_first(rules.beyond_grant(_open(session, entry), amounts))
-    _change(session, entry, amounts)
+    services.raise_first(
+        rules.check_within_grant(_lock_and_load_account(session, adjustment), amounts)
+    )
+    _add_line_changes(session, adjustment, amounts)
     total = format_kronor(sum(amounts.values()))
-    _log(session, entry, "released", f"återförde {total} till ramen")
+    _log_adjustment(session, adjustment, "released", f"återförde {total} till ramen")
     email = render_email(
         "funding/payments/email/funds_released.txt",
-        initiative=entry.found,
+        initiative=adjustment.found,
         amount=total,
-        note=entry.note,
+        note=adjustment.note,
     )
-    notifications.queue_to_owner(session, entry.found, email)
+    notifications.queue_to_owner(session, adjustment.found, email)
 
 
-def _check_day(found: Initiative, day: date) -> None:
+def _validate_payment_day(initiative: Initiative, day: date) -> None:
     if day > clock.today():
         raise DomainError("payment.future", field="day")
-    if day < found.agreement_signed_on:  # rule AGR
-        raise DomainError("payment.before_agreement", field="day", day=found.agreement_signed_on)
+    if day < initiative.agreement_signed_on:  # rule AGR
+        raise DomainError(
+            "payment.before_agreement", field="day", day=initiative.agreement_signed_on
+        )
 
 
-def enter_earlier(
-    session: Session, entry: Adjusting, *, amounts: Mapping[Key, int], day: date
+def record_earlier_payment(
+    session: Session, adjustment: Adjustment, *, amounts: Mapping[Key, int], day: date
 ) -> Payment:
     """Record a payment made without a request in Klubba, so it cannot be requested again.
 
     It reaches no list and moves no money, which is why one person is enough.
     """
-    money = _open(session, entry)
-    services.raise_first(rules.beyond_grant(money, amounts))
-    _check_day(entry.found, day)
-    parts = rules.drawn(money, amounts)
-    entry.found.payments_missing = False
-    made = services.add_payment(
-        session, entry.actor, entry.found, PaymentKind.EARLIER, parts, paid_on=day, note=entry.note
+    account = _lock_and_load_account(session, adjustment)
+    services.raise_first(rules.check_within_grant(account, amounts))
+    _validate_payment_day(adjustment.found, day)
+    parts = rules.allocate_to_grants(account, amounts)
+    adjustment.found.payments_missing = False
+    payment = services.add_payment(
+        session,
+        adjustment.actor,
+        adjustment.found,
+        PaymentKind.EARLIER,
+        parts,
+        paid_on=day,
+        note=adjustment.note,
     )
-    _log(
-        session, entry, "earlier", f"registrerade att {format_kronor(made.ore)} betalades ut {day}"
+    _log_adjustment(
+        session,
+        adjustment,
+        "earlier",
+        f"registrerade att {format_kronor(payment.ore)} betalades ut {day}",
     )
-    return made
+    return payment
 
 
-def nothing_earlier(session: Session, entry: Adjusting) -> None:
+def record_no_earlier_payments(session: Session, adjustment: Adjustment) -> None:
     """Record that nothing has been paid without a request in Klubba."""
-    _open(session, entry)
-    entry.found.payments_missing = False
-    _log(session, entry, "nothing_earlier", "registrerade att inget har betalats ut tidigare")
+    _lock_and_load_account(session, adjustment)
+    adjustment.found.payments_missing = False
+    _log_adjustment(
+        session, adjustment, "nothing_earlier", "registrerade att inget har betalats ut tidigare"
+    )
 
 
-def enter_repayment(
-    session: Session, entry: Adjusting, *, amounts: Mapping[Key, int], day: date, to_frame: bool
+def record_repayment(
+    session: Session,
+    adjustment: Adjustment,
+    *,
+    amounts: Mapping[Key, int],
+    day: date,
+    to_frame: bool,
 ) -> Payment:
     """Record a repayment; either the frame gets it or the initiative keeps it."""
-    money, found = _open(session, entry), entry.found
-    services.raise_first(rules.beyond_paid(money, amounts))
-    _check_day(found, day)
-    standing = (one for one in queries.payments(session, found) if not one.struck_on)
-    paid = sum(one.ore for one in standing if one.paid_on and one.paid_on <= day)
+    account, initiative = _lock_and_load_account(session, adjustment), adjustment.found
+    services.raise_first(rules.check_repayable(account, amounts))
+    _validate_payment_day(initiative, day)
+    valid_payments = (
+        payment for payment in queries.list_payments(session, initiative) if not payment.struck_on
+    )
+    paid = sum(
+        payment.ore for payment in valid_payments if payment.paid_on and payment.paid_on <= day
+    )
     if sum(amounts.values()) > paid:
         raise DomainError("payment.before_paid", field="day", day=day, paid=format_kronor(paid))
-    made = services.add_payment(
+    repayment = services.add_payment(
         session,
-        entry.actor,
-        found,
+        adjustment.actor,
+        initiative,
         PaymentKind.REPAID,
-        rules.repaid(money, amounts),
+        rules.allocate_repayment(account, amounts),
         paid_on=day,
-        note=entry.note,
-        claim_id=next((one.id for one in queries.claims(session, found)), None),
+        note=adjustment.note,
+        claim_id=next(
+            (claim.id for claim in queries.list_outstanding_claims(session, initiative)), None
+        ),
     )
     if to_frame:
-        back = rules.releasable(queries.account(session, found), amounts)
-        _change(session, entry, back, payment_id=made.id)
-    total = format_kronor(-made.ore)
-    _log(session, entry, "repaid", f"registrerade att {total} betalades tillbaka {day}")
+        releasable = rules.compute_releasable(queries.get_account(session, initiative), amounts)
+        _add_line_changes(session, adjustment, releasable, payment_id=repayment.id)
+    total = format_kronor(-repayment.ore)
+    _log_adjustment(
+        session, adjustment, "repaid", f"registrerade att {total} betalades tillbaka {day}"
+    )
     email = render_email(
         "funding/payments/email/repayment_received.txt",
-        initiative=entry.found,
+        initiative=adjustment.found,
         amount=total,
-        note=entry.note,
+        note=adjustment.note,
     )
-    notifications.queue_to_owner(session, entry.found, email)
-    return made
+    notifications.queue_to_owner(session, adjustment.found, email)
+    return repayment
 
 
-def claim_back(session: Session, entry: Adjusting, *, claim: Claim) -> None:
+def claim_repayment(session: Session, adjustment: Adjustment, *, claim: Claim) -> None:
     """Ask the owner to pay money back (rule BACK); raises DomainError on amount, day or account."""
-    _claim(session, entry, _open(session, entry), claim)
+    _create_claim(session, adjustment, _lock_and_load_account(session, adjustment), claim)
 
 
-def _claim(session: Session, entry: Adjusting, money: Account, claim: Claim) -> None:
-    if queries.claims(session, entry.found):
+def _create_claim(session: Session, adjustment: Adjustment, account: Account, claim: Claim) -> None:
+    if queries.list_outstanding_claims(session, adjustment.found):
         raise DomainError("payment.claim_open")
-    if not 0 < claim.ore <= money.paid:
-        raise DomainError("payment.claim_amount", field="amount", paid=format_kronor(money.paid))
+    if not 0 < claim.ore <= account.paid:
+        raise DomainError("payment.claim_amount", field="amount", paid=format_kronor(account.paid))
     if claim.due_on <= clock.today():
         raise DomainError("payment.claim_day", field="day")
-    made = RepaymentClaim(
-        initiative_id=entry.found.id,
+    repayment_claim = RepaymentClaim(
+        initiative_id=adjustment.found.id,
         ore=claim.ore,
-        giro=account_number(claim.giro_kind, claim.giro),
-        note=entry.note,
+        giro=format_giro_account(claim.giro_kind, claim.giro),
+        note=adjustment.note,
         made_on=clock.today(),
         due_on=claim.due_on,
     )
-    send_claim(session, entry.actor, entry.found, made)
+    send_claim(session, adjustment.actor, adjustment.found, repayment_claim)
 
 
 def send_claim(
@@ -220,141 +274,167 @@ def send_claim(
 ) -> None:
     """Save a new claim, register it in the case and mail it to the owner."""
     session.add(claim)
-    sentence = f"begärde tillbaka {format_kronor(claim.ore)} senast {claim.due_on}"
-    _note(session, actor, initiative, "claimed", ": ".join(filter(None, [sentence, claim.note])))
+    log_text = f"begärde tillbaka {format_kronor(claim.ore)} senast {claim.due_on}"
+    _record_audit(
+        session, actor, initiative, "claimed", ": ".join(filter(None, [log_text, claim.note]))
+    )
     title, text = "Begäran om återbetalning", notifications.format_claim(claim)
-    services.register_letter(session, actor, initiative, title, text)
+    services.register_outgoing_text(session, actor, initiative, title, text)
     email = render_email("funding/payments/email/claim.txt", initiative=initiative, claim=claim)
     notifications.queue_to_owner(session, initiative, email)
 
 
-def settle(session: Session, entry: Adjusting, *, claim: Claim | None) -> None:
+def settle_initiative(session: Session, adjustment: Adjustment, *, claim: Claim | None) -> None:
     """Settle an initiative's money against its final report (rule BACK).
 
     What is left to request on one line is set off against what is owed on another.
     What was never paid goes back to the frame now, and what is claimed when it has come.
     """
-    money = _open(session, entry)
-    report = queries.unsettled(session).get(entry.found)
-    if report is None:
+    account = _lock_and_load_account(session, adjustment)
+    report_version_id = queries.map_unsettled_initiatives(session).get(adjustment.found)
+    if report_version_id is None:
         raise DomainError("payment.not_final")
-    if money.unknown:
+    if account.unknown:
         raise DomainError("payment.unknown")
-    if any(one.approved for one in money.lines):
+    if any(line.approved for line in account.lines):
         raise DomainError("payment.under_way")
-    session.add(Settlement(report_version_id=report, made_on=clock.today()))
-    if parts := rules.set_off(money):
-        more = {"paid_on": clock.today(), "note": "Kvittning vid slutreglering"}
-        services.add_payment(session, entry.actor, entry.found, PaymentKind.REBOOKED, parts, **more)
-        offset = f"{format_kronor(min(money.owed, money.left))} som fanns kvar att rekvirera"
-        _note(session, entry.actor, entry.found, "set_off", f"kvittade {offset}")
-        told = f"{offset} har räknats av från det som inte har använts."
-        entry, money = replace(entry, note=f"{entry.note} {told}".strip()), money.paying(parts)
+    session.add(Settlement(report_version_id=report_version_id, made_on=clock.today()))
+    if parts := rules.compute_set_off(account):
+        columns = {"paid_on": clock.today(), "note": "Kvittning vid slutreglering"}
+        services.add_payment(
+            session, adjustment.actor, adjustment.found, PaymentKind.REBOOKED, parts, **columns
+        )
+        offset = f"{format_kronor(min(account.owed, account.left))} som fanns kvar att rekvirera"
+        _record_audit(session, adjustment.actor, adjustment.found, "set_off", f"kvittade {offset}")
+        set_off_text = f"{offset} har räknats av från det som inte har använts."
+        adjustment, account = (
+            replace(adjustment, note=f"{adjustment.note} {set_off_text}".strip()),
+            account.with_parts_paid(parts),
+        )
         if not claim:
             email = render_email(
-                "funding/payments/email/settled.txt", initiative=entry.found, text=told
+                "funding/payments/email/settled.txt", initiative=adjustment.found, text=set_off_text
             )
-            notifications.queue_to_owner(session, entry.found, email)
-    spare = rules.releasable(money, {one.key: one.spare for one in money.lines})
-    _change(session, entry, spare)
-    did = f"slutreglerade insatsen och återförde {format_kronor(sum(spare.values()))} till ramen"
-    _log(session, entry, "settled", did)
+            notifications.queue_to_owner(session, adjustment.found, email)
+    spare = rules.compute_releasable(account, {line.key: line.spare for line in account.lines})
+    _add_line_changes(session, adjustment, spare)
+    log_text = (
+        f"slutreglerade insatsen och återförde {format_kronor(sum(spare.values()))} till ramen"
+    )
+    _log_adjustment(session, adjustment, "settled", log_text)
     if claim:
-        _claim(session, entry, money, claim)
-    if money.left:
+        _create_claim(session, adjustment, account, claim)
+    if account.left:
         email = render_email(
-            "funding/payments/email/balance_left.txt", initiative=entry.found, ore=money.left
+            "funding/payments/email/balance_left.txt", initiative=adjustment.found, ore=account.left
         )
-        notifications.queue_to_owner(session, entry.found, email)
+        notifications.queue_to_owner(session, adjustment.found, email)
 
 
-def ask_to_strike(session: Session, entry: Adjusting, *, row: Payment) -> None:
+def request_voiding(session: Session, adjustment: Adjustment, *, row: Payment) -> None:
     """Ask a second person to void a payment, which frees its money again (rule PAY)."""
-    _open(session, entry)
-    row.doubted_by_id, row.doubt = entry.actor.person_id, entry.note
-    _log(session, entry, "doubted", f"begärde att posten {_named(row)} makuleras")
-    notifications.queue_void_request(session, row, requester=entry.actor.name, entry=_named(row))
+    _lock_and_load_account(session, adjustment)
+    row.doubted_by_id, row.doubt = adjustment.actor.person_id, adjustment.note
+    _log_adjustment(
+        session, adjustment, "doubted", f"begärde att posten {_describe_entry(row)} makuleras"
+    )
+    notifications.queue_void_request(
+        session, row, requester=adjustment.actor.name, entry=_describe_entry(row)
+    )
 
 
-def let_stand(session: Session, entry: Adjusting, *, row: Payment) -> None:
+def reject_voiding(session: Session, adjustment: Adjustment, *, row: Payment) -> None:
     """Keep a payment that somebody asked to have voided."""
-    _open(session, entry)
+    _lock_and_load_account(session, adjustment)
     row.doubted_by_id, row.doubt = None, ""
-    _log(session, entry, "kept", f"lät posten {_named(row)} stå kvar")
+    _log_adjustment(session, adjustment, "kept", f"lät posten {_describe_entry(row)} stå kvar")
 
 
-def _named(row: Strikable) -> str:
-    return f"{row.name.lower()} på {format_kronor(abs(row.ore))}"
+def _describe_entry(entry: VoidableEntry) -> str:
+    return f"{entry.name.lower()} på {format_kronor(abs(entry.ore))}"
 
 
-def strike(session: Session, entry: Adjusting, *, row: Strikable) -> None:
+def void_entry(session: Session, adjustment: Adjustment, *, row: VoidableEntry) -> None:
     """Void one of the office's entries; it stays visible but no longer counts.
 
     Raises:
         DomainError: for a payment unless another person has asked for it; when it is needed.
     """
-    before, found = _open(session, entry), entry.found
+    before, initiative = _lock_and_load_account(session, adjustment), adjustment.found
     if isinstance(row, Payment):
-        if row.doubted_by_id in {None, entry.actor.person_id}:
+        if row.doubted_by_id in {None, adjustment.actor.person_id}:
             raise DomainError("payment.same_striker")
-        if entry.actor.person_id in initiatives.access(session, found).owner_side:
+        if adjustment.actor.person_id in initiatives.load_access(session, initiative).owner_side:
             raise DomainError("payment.own")
         unconfirmed = find_unconfirmed(session)
-        if entry.actor.person_id in unconfirmed:
+        if adjustment.actor.person_id in unconfirmed:
             raise DomainError("approvers.unconfirmed")
-        if entry.actor.person_id in unconfirmed.get(row.doubted_by_id or 0, ()):
+        if adjustment.actor.person_id in unconfirmed.get(row.doubted_by_id or 0, ()):
             raise DomainError("payment.same_striker")
     elif isinstance(row, LineChange) and row.target:
-        _refuse_while_signing(session, found)
+        _require_no_offered_agreement(session, initiative)
     row.struck_on = clock.today()
     if isinstance(row, LineChange) and row.target and row.payment_id:
         session.get_one(Payment, row.payment_id).struck_on = row.struck_on
-    for change in queries.line_changes(session, found):
+    for change in queries.list_line_changes(session, initiative):
         if isinstance(row, Payment) and change.payment_id == row.id:
             change.struck_on = change.struck_on or row.struck_on
     percent = organisation.get_charter(session).move_percent
-    rules.check_struck(before, queries.account(session, found), percent)
-    what = _named(row)
-    _log(session, entry, "struck", f"makulerade posten {what}")
+    rules.validate_voiding(before, queries.get_account(session, initiative), percent)
+    description = _describe_entry(row)
+    _log_adjustment(session, adjustment, "struck", f"makulerade posten {description}")
     email = render_email(
         "funding/payments/email/entry_voided.txt",
-        initiative=entry.found,
-        entry=what,
-        note=entry.note,
+        initiative=adjustment.found,
+        entry=description,
+        note=adjustment.note,
     )
-    notifications.queue_to_owner(session, entry.found, email)
+    notifications.queue_to_owner(session, adjustment.found, email)
 
 
-def follow_decision(session: Session, case_id: int) -> None:
+def void_releases_after_decision(session: Session, case_id: int) -> None:
     """Void the office's releases that no longer fit after a § has lowered a grant."""
-    for initiative in queries.lowered(session, case_id):
+    for initiative in queries.list_lowered_initiatives(session, case_id):
         # No actor: the last person to attest did not do this.
-        give_way(session, None, initiative)
+        void_overruled_releases(session, None, initiative)
 
 
-def follow_agreement(session: Session, actor: Actor, signed: SignedAgreement) -> None:
+def on_agreement_signed(session: Session, actor: Actor, signed: SignedAgreement) -> None:
     """Void releases that no longer fit, and rebook advances, when an agreement is signed.
 
     A § may get its amounts after it was attested.
     """
-    for found in filter(None, [initiatives.initiative_of(session, signed.application_id)]):
-        give_way(session, actor, found)
-        queries.lock(session, found)
-        if parts := rules.advances_moved(queries.account(session, found), signed.application_id):
-            more = {"paid_on": clock.today(), "note": "Omfördelning enligt styrelsens beslut"}
-            services.add_payment(session, actor, found, PaymentKind.REBOOKED, parts, **more)
-            _note(session, actor, found, "rebooked", "lät förskottet följa styrelsens omfördelning")
+    for initiative in filter(
+        None, [initiatives.find_initiative_for_application(session, signed.application_id)]
+    ):
+        void_overruled_releases(session, actor, initiative)
+        queries.lock_initiative(session, initiative)
+        if parts := rules.compute_advance_rebooking(
+            queries.get_account(session, initiative), signed.application_id
+        ):
+            columns = {"paid_on": clock.today(), "note": "Omfördelning enligt styrelsens beslut"}
+            services.add_payment(session, actor, initiative, PaymentKind.REBOOKED, parts, **columns)
+            _record_audit(
+                session,
+                actor,
+                initiative,
+                "rebooked",
+                "lät förskottet följa styrelsens omfördelning",
+            )
 
 
-def give_way(session: Session, actor: Actor | None, found: Initiative) -> None:
+def void_overruled_releases(session: Session, actor: Actor | None, initiative: Initiative) -> None:
     """Void the office's releases in years where a board decision has overruled them."""
-    if not queries.line_changes(session, found):
+    if not queries.list_line_changes(session, initiative):
         return
-    queries.lock(session, found)
-    years = rules.overruled(queries.account(session, found))
-    for one in queries.line_changes(session, found):
+    queries.lock_initiative(session, initiative)
+    years = rules.list_overruled_years(queries.get_account(session, initiative))
+    for line_change in queries.list_line_changes(session, initiative):
         # Moves stay: a change already includes them.
-        if one.year in years and not (one.struck_on or one.target):
-            one.struck_on = clock.today()
-            did = f"lät styrelsens beslut ersätta {one.name.lower()} på {format_kronor(one.ore)}"
-            _note(session, actor, found, "struck", did)
+        if line_change.year in years and not (line_change.struck_on or line_change.target):
+            line_change.struck_on = clock.today()
+            log_text = (
+                f"lät styrelsens beslut ersätta {line_change.name.lower()} på "
+                f"{format_kronor(line_change.ore)}"
+            )
+            _record_audit(session, actor, initiative, "struck", log_text)

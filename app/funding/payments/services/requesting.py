@@ -19,7 +19,13 @@ from app.documents.files.domain import clean_filename_part
 from app.documents.kinds.reports import REKVISITION
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import documents, domain, notifications, queries
-from app.funding.payments.domain import Asked, PaymentKind, RequestEvent, RequestState, account
+from app.funding.payments.domain import (
+    PaymentKind,
+    RequestContent,
+    RequestEvent,
+    RequestState,
+    account,
+)
 from app.funding.payments.models import (
     Payment,
     PaymentList,
@@ -29,10 +35,10 @@ from app.funding.payments.models import (
 )
 from app.funding.payments.services import (
     add_payment,
-    advance,
+    advance_request,
     lock_request,
     raise_first,
-    register_letter,
+    register_outgoing_text,
 )
 from app.kernel.core import clock
 from app.kernel.core.actor import OFFICE_ROLES, Actor
@@ -44,16 +50,16 @@ from app.kernel.text.sensitive import mask_personal_numbers
 if TYPE_CHECKING:
     from app.funding.initiatives.models import Initiative
 
-_note = audit_log.Recorder("payment_request")
+_record_audit = audit_log.Recorder("payment_request")
 
 
-def save(
+def save_request(
     session: Session,
     *,
     actor: Actor,
-    found: Initiative,
+    initiative: Initiative,
     version: int,
-    asked: Asked,
+    content_entered: RequestContent,
     uploads: Sequence[tuple[str, bytes]] = (),
     removed: Collection[int] = (),
 ) -> PaymentRequest:
@@ -62,82 +68,104 @@ def save(
     Raises:
         DomainError: on an amount, the account, a text or a file; while another is dealt with.
     """
-    queries.lock(session, found)
-    row = queries.open_request(session, found)
-    if row and row.state not in domain.WITH_OWNER:
-        raise DomainError("payment.one_at_a_time", number=row.number)
-    if version != (row.version_id if row else 0):
+    queries.lock_initiative(session, initiative)
+    payment_request = queries.find_open_request(session, initiative)
+    if payment_request and payment_request.state not in domain.WITH_OWNER:
+        raise DomainError("payment.one_at_a_time", number=payment_request.number)
+    if version != (payment_request.version_id if payment_request else 0):
         raise DomainError("payment.changed")
-    raise_first(account.unpayable(queries.account(session, found), asked.amounts))
-    domain.check_vat(asked.vat_ore, sum(asked.amounts.values()))
-    texts = {"purpose": asked.purpose, "reference": asked.reference, "signatory": asked.signatory}
-    texts["invoice_number"] = asked.invoice_number
-    domain.refuse_personal_numbers(**texts)
-    values = texts | {
-        "vat_ore": asked.vat_ore,
-        "giro": domain.account_number(asked.giro_kind, asked.giro),
-        "payee": found.owner,
-        "organisation_number": queries.payee(session, found).organisation_number,
+    raise_first(
+        account.check_payable(queries.get_account(session, initiative), content_entered.amounts)
+    )
+    domain.validate_vat(content_entered.vat_ore, sum(content_entered.amounts.values()))
+    texts = {
+        "purpose": content_entered.purpose,
+        "reference": content_entered.reference,
+        "signatory": content_entered.signatory,
     }
-    row = row or PaymentRequest(
-        initiative_id=found.id,
-        number=len(queries.requests(session, found)) + 1,
+    texts["invoice_number"] = content_entered.invoice_number
+    domain.require_no_personal_numbers(**texts)
+    values = texts | {
+        "vat_ore": content_entered.vat_ore,
+        "giro": domain.format_giro_account(content_entered.giro_kind, content_entered.giro),
+        "payee": initiative.owner,
+        "organisation_number": queries.load_payee(session, initiative).organisation_number,
+    }
+    payment_request = payment_request or PaymentRequest(
+        initiative_id=initiative.id,
+        number=len(queries.list_requests(session, initiative)) + 1,
         state=RequestState.DRAFT,
     )
     for name, value in values.items():
-        setattr(row, name, value)
-    row.written_by_id = actor.person_id
-    row.lines = [
+        setattr(payment_request, name, value)
+    payment_request.written_by_id = actor.person_id
+    payment_request.lines = [
         RequestLine(text=key.text, year=key.year, ore=ore)
-        for key, ore in asked.amounts.items()
+        for key, ore in content_entered.amounts.items()
         if ore
     ]
-    detached = [file.file_version_id for file in row.files if file.id in removed]
-    row.files = [one for one in row.files if one.id not in removed]
-    session.add(row)
-    flag_modified(row, "purpose")  # other lines or files alone are a new version too
+    detached = [file.file_version_id for file in payment_request.files if file.id in removed]
+    payment_request.files = [
+        attachment for attachment in payment_request.files if attachment.id not in removed
+    ]
+    session.add(payment_request)
+    flag_modified(payment_request, "purpose")  # other lines or files alone are a new version too
     if detached:
         files.files_detached(session, actor, detached)
     for filename, content in uploads:
-        _attach(session, actor, row, filename, content)
-    _note(session, actor, row, "saved", f"sparade {row.amount_words} till {row.giro.lower()}")
-    return row
+        _attach_evidence(session, actor, payment_request, filename, content)
+    _record_audit(
+        session,
+        actor,
+        payment_request,
+        "saved",
+        f"sparade {payment_request.amount_words} till {payment_request.giro.lower()}",
+    )
+    return payment_request
 
 
-def _attach(session: Session, actor: Actor, row: PaymentRequest, name: str, content: bytes) -> None:
+def _attach_evidence(
+    session: Session, actor: Actor, payment_request: PaymentRequest, name: str, content: bytes
+) -> None:
     media_type = files.validate_upload(name, content)
-    domain.refuse_personal_numbers(file=name)
-    if hashlib.sha256(content).hexdigest() not in {file.file_version.sha256 for file in row.files}:
+    domain.require_no_personal_numbers(file=name)
+    if hashlib.sha256(content).hexdigest() not in {
+        file.file_version.sha256 for file in payment_request.files
+    }:
         stored_file = files.store_applicant_upload(
             session,
             actor=actor,
             kind="underlag",
-            title=f"Underlag till rekvisition {row.number}",
+            title=f"Underlag till rekvisition {payment_request.number}",
             filename=name,
             media_type=media_type,
             content=content,
         )
-        row.files.append(RequestFile(file_version=stored_file))
+        payment_request.files.append(RequestFile(file_version=stored_file))
 
 
-def send(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -> None:
+def submit_request(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -> None:
     """Freeze a request and register it as received; an overdue report only delays it.
 
     Raises:
         DomainError: when it no longer fits, or the office enters it without the owner's paper.
     """
     lock_request(session, row, version)
-    found = row.initiative
-    own = actor.person_id in initiatives.access(session, found).owner_side
-    raise_first(queries.faults(session, row))
-    did = "skickade in" if own else "registrerade"
-    advance(session, actor, row, RequestEvent.SEND, f"{did} rekvisitionen på {row.amount_words}")
-    if not own and not row.files:
+    initiative = row.initiative
+    is_on_owner_side = actor.person_id in initiatives.load_access(session, initiative).owner_side
+    raise_first(queries.check_request(session, row))
+    verb = "skickade in" if is_on_owner_side else "registrerade"
+    advance_request(
+        session, actor, row, RequestEvent.SEND, f"{verb} rekvisitionen på {row.amount_words}"
+    )
+    if not is_on_owner_side and not row.files:
         raise DomainError("payment.no_original")
     row.sent_on = clock.today()
-    sent = f"{row.sent_on} av {actor.name}" + ("" if own else ", kansliet, efter bifogat original")
-    _register(session, actor, row, sent, RecordDirection.IN)
-    name = mask_personal_numbers(found.name)
+    sent_text = f"{row.sent_on} av {actor.name}" + (
+        "" if is_on_owner_side else ", kansliet, efter bifogat original"
+    )
+    _freeze_and_register(session, actor, row, sent_text, RecordDirection.IN)
+    name = mask_personal_numbers(initiative.name)
     record_arrival(
         session, actor=actor, text=f"Rekvisition {row.number} för {name}", path=row.place
     )
@@ -145,88 +173,119 @@ def send(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -
         "funding/payments/email/request_received.txt",
         initiative=row.initiative,
         request=row,
-        obstacles=map(format_error, queries.awaited_reports(session, found)),
+        obstacles=map(format_error, queries.check_overdue_reports(session, initiative)),
     )
     notifications.queue_to_payees(session, row, email)
-    if not any(one.role in OFFICE_ROLES for one in queries.in_turn(session, row)):
+    if not any(seat.role in OFFICE_ROLES for seat in queries.list_next_approvers(session, row)):
         notifications.queue_approval_request(session, row)
 
 
-def _filename(row: PaymentRequest) -> str:
-    return f"Rekvisition {row.number} {clean_filename_part(row.initiative.name)}.docx"
+def _build_filename(payment_request: PaymentRequest) -> str:
+    return (
+        f"Rekvisition {payment_request.number} "
+        f"{clean_filename_part(payment_request.initiative.name)}.docx"
+    )
 
 
-def _register(
-    session: Session, actor: Actor, row: PaymentRequest, sent: str, direction: RecordDirection
+def _freeze_and_register(
+    session: Session,
+    actor: Actor,
+    payment_request: PaymentRequest,
+    sent_text: str,
+    direction: RecordDirection,
 ) -> None:
     """Store the request as a Word document, and register it in the case (rule O2)."""
-    context, received = (
-        documents.request_context(session, row, sent),
+    context, is_incoming = (
+        documents.build_request_context(session, payment_request, sent_text),
         direction is RecordDirection.IN,
     )
-    made = row.file_version = files.render_and_store(
+    document = payment_request.file_version = files.render_and_store(
         session,
         REKVISITION,
         context,
         actor=actor,
-        filename=_filename(row),
-        after=row.file_version,
+        filename=_build_filename(payment_request),
+        after=payment_request.file_version,
     )
     register.register_record(
         session,
         actor=actor,
-        case_id=row.initiative.case_id,
+        case_id=payment_request.initiative.case_id,
         direction=direction,
-        counterpart=row.payee if received else actor.name,
+        counterpart=payment_request.payee if is_incoming else actor.name,
         content=(
-            f"Rekvisition {row.number}, {row.amount_words}{'' if received else ', attesterad'}"
+            f"Rekvisition {payment_request.number}, "
+            f"{payment_request.amount_words}{'' if is_incoming else ', attesterad'}"
         ),
-        file_version_ids=[made.id, *(one.file_version_id for one in row.files if received)],
+        file_version_ids=[
+            document.id,
+            *(attachment.file_version_id for attachment in payment_request.files if is_incoming),
+        ],
     )
 
 
-def in_word(session: Session, row: PaymentRequest) -> tuple[str, bytes]:
+def render_request_document(session: Session, payment_request: PaymentRequest) -> tuple[str, bytes]:
     """Return the file name and bytes of the request as last frozen, or of the draft.
 
     One that is paid, or will not be, says so; the register keeps it as it was.
     """
-    if row.file_version and row.state in {*domain.WITH_ASSOCIATION, RequestState.APPROVED}:
-        return row.file_version.filename, files.read_content(row.file_version)
-    done = row.file_version and row.state not in domain.WITH_OWNER
-    context = documents.afterwards(row) if done else documents.request_context(session, row)
-    return _filename(row), files.render_document(session, REKVISITION, context).content
+    if payment_request.file_version and payment_request.state in {
+        *domain.WITH_ASSOCIATION,
+        RequestState.APPROVED,
+    }:
+        return payment_request.file_version.filename, files.read_content(
+            payment_request.file_version
+        )
+    is_closed = payment_request.file_version and payment_request.state not in domain.WITH_OWNER
+    context = (
+        documents.build_closed_request_context(payment_request)
+        if is_closed
+        else documents.build_request_context(session, payment_request)
+    )
+    return _build_filename(payment_request), files.render_document(
+        session, REKVISITION, context
+    ).content
 
 
-def _refuse_hindered(session: Session, row: PaymentRequest) -> None:
-    holds = queries.list_holds(session, row.initiative, queries.account(session, row.initiative))
-    raise_first([*queries.faults(session, row), *holds])
+def _require_no_blockers(session: Session, payment_request: PaymentRequest) -> None:
+    holds = queries.list_holds(
+        session,
+        payment_request.initiative,
+        queries.get_account(session, payment_request.initiative),
+    )
+    raise_first([*queries.check_request(session, payment_request), *holds])
 
 
-def must_confirm_account(session: Session, actor: Actor, row: PaymentRequest) -> bool:
+def must_confirm_account(session: Session, actor: Actor, payment_request: PaymentRequest) -> bool:
     """Return whether the actor's step includes verifying a new account with the owner.
 
     The checker does so, unless she may have entered it. Then it falls to the approver.
     """
-    known = queries.payee(session, row.initiative, row.payee).giros
-    if row.account_confirmed_by_id or row.giro in known:
+    known_giros = queries.load_payee(
+        session, payment_request.initiative, payment_request.payee
+    ).giros
+    if payment_request.account_confirmed_by_id or payment_request.giro in known_giros:
         return False
-    is_approval = row.state is RequestState.CHECKED
-    return is_approval or queries.hands(session, row, actor.person_id).may_confirm_account
+    is_approval = payment_request.state is RequestState.CHECKED
+    return (
+        is_approval
+        or queries.load_participants(session, payment_request, actor.person_id).may_confirm_account
+    )
 
 
 def _confirm_account(
-    session: Session, actor: Actor, row: PaymentRequest, *, confirmed: bool
+    session: Session, actor: Actor, payment_request: PaymentRequest, *, confirmed: bool
 ) -> str:
     """Record who confirmed a new account, and return the words that the log adds about it."""
-    if not must_confirm_account(session, actor, row):
+    if not must_confirm_account(session, actor, payment_request):
         return ""
     if not confirmed:
         raise DomainError("payment.new_account", field="confirmed")
-    row.account_confirmed_by_id = actor.person_id
-    return f" och stämde av {row.giro.lower()} med insatsägaren"
+    payment_request.account_confirmed_by_id = actor.person_id
+    return f" och stämde av {payment_request.giro.lower()} med insatsägaren"
 
 
-def check(
+def mark_request_checked(
     session: Session,
     *,
     actor: Actor,
@@ -241,16 +300,18 @@ def check(
         DomainError: when it is held, does not fit, or a new account is not ``confirmed``.
     """
     lock_request(session, row, version)
-    _refuse_hindered(session, row)
-    also = _confirm_account(session, actor, row, confirmed=confirmed)
-    advance(session, actor, row, RequestEvent.CHECK, f"granskade rekvisitionen{also}")
+    _require_no_blockers(session, row)
+    confirmation_text = _confirm_account(session, actor, row, confirmed=confirmed)
+    advance_request(
+        session, actor, row, RequestEvent.CHECK, f"granskade rekvisitionen{confirmation_text}"
+    )
     row.checked_by_id, row.checked_on = actor.person_id, clock.today()
     row.project_code = project_code or ""
     session.flush()
     notifications.queue_approval_request(session, row)
 
 
-def approve(
+def approve_request(
     session: Session, *, actor: Actor, row: PaymentRequest, version: int, confirmed: bool = False
 ) -> None:
     """Approve a request as the second person, creating its payment by § (rule PAY).
@@ -260,14 +321,16 @@ def approve(
             fit, or when a new account is not ``confirmed``.
     """
     lock_request(session, row, version)
-    _refuse_hindered(session, row)
-    told = f"attesterade {row.amount_words} för {row.initiative.name} till {row.giro.lower()}"
-    told += _confirm_account(session, actor, row, confirmed=confirmed)
-    advance(session, actor, row, RequestEvent.APPROVE, append_interventions(session, actor, told))
+    _require_no_blockers(session, row)
+    log_text = f"attesterade {row.amount_words} för {row.initiative.name} till {row.giro.lower()}"
+    log_text += _confirm_account(session, actor, row, confirmed=confirmed)
+    advance_request(
+        session, actor, row, RequestEvent.APPROVE, append_interventions(session, actor, log_text)
+    )
     row.approved_by_id, row.approved_on = actor.person_id, clock.today()
     session.flush()
-    _register(session, actor, row, row.frozen["inskickad"], RecordDirection.INTERNAL)
-    parts = account.drawn(queries.account(session, row.initiative), row.amounts)
+    _freeze_and_register(session, actor, row, row.frozen["inskickad"], RecordDirection.INTERNAL)
+    parts = account.allocate_to_grants(queries.get_account(session, row.initiative), row.amounts)
     add_payment(session, actor, row.initiative, PaymentKind.REQUESTED, parts, request=row)
     text = (
         f"Rekvisition {row.number} för {mask_personal_numbers(row.initiative.name)} är attesterad"
@@ -290,26 +353,28 @@ def approve_strongly(
     confirm_strongly(
         session, actor=actor, bound_to=row.frozen_sha256, statement=statement, **credentials
     )
-    approve(session, actor=actor, row=row, version=version, confirmed=confirmed)
+    approve_request(session, actor=actor, row=row, version=version, confirmed=confirmed)
 
 
-def send_back(
+def return_request(
     session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str
 ) -> None:
     """Return a request to its owner; when resubmitted, it is checked again."""
     lock_request(session, row, version)
-    _answer(session, actor, row, RequestEvent.RETURN, note)
+    _reject_with_note(session, actor, row, RequestEvent.RETURN, note)
     row.checked_by_id, row.checked_on, row.returned_on = None, None, clock.today()
     row.account_confirmed_by_id = None
 
 
-def refuse(session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str) -> None:
+def refuse_request(
+    session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str
+) -> None:
     """Refuse a request; the money can be requested again."""
     lock_request(session, row, version)
-    _answer(session, actor, row, RequestEvent.REFUSE, note)
+    _reject_with_note(session, actor, row, RequestEvent.REFUSE, note)
 
 
-def stop(
+def stop_payment(
     session: Session,
     *,
     actor: Actor,
@@ -320,42 +385,48 @@ def stop(
 ) -> None:
     """Stop an approved payment; a listed one needs the accounting firm's confirmation."""
     lock_request(session, row, version)
-    payment = _payment(row)
+    payment = _require_payment(row)
     if payment.listed and not confirmed:
         raise DomainError("payment.listed", field="confirmed", number=payment.listed.number)
-    _answer(session, actor, row, RequestEvent.STOP, note)
+    _reject_with_note(session, actor, row, RequestEvent.STOP, note)
     payment.struck_on = clock.today()
 
 
-_ANSWERS = {
+_REJECTION_TEXTS = {
     RequestEvent.RETURN: ("skickade tillbaka rekvisitionen", "behöver ändras"),
     RequestEvent.REFUSE: ("avslog rekvisitionen", "är avslagen"),
     RequestEvent.STOP: ("stoppade utbetalningen", "är stoppad"),
 }
 
 
-def _answer(
-    session: Session, actor: Actor, row: PaymentRequest, event: RequestEvent, note: str
+def _reject_with_note(
+    session: Session, actor: Actor, payment_request: PaymentRequest, event: RequestEvent, note: str
 ) -> None:
-    domain.refuse_personal_numbers(note=note)
-    did, what = _ANSWERS[event]
-    advance(session, actor, row, event, f"{did}: {note}")
-    row.remark = note
-    register_letter(session, actor, row.initiative, f"Rekvisition {row.number} {what}", note)
+    domain.require_no_personal_numbers(note=note)
+    log_text, status_text = _REJECTION_TEXTS[event]
+    advance_request(session, actor, payment_request, event, f"{log_text}: {note}")
+    payment_request.remark = note
+    register_outgoing_text(
+        session,
+        actor,
+        payment_request.initiative,
+        f"Rekvisition {payment_request.number} {status_text}",
+        note,
+    )
     email = render_email(
         "funding/payments/email/request_answered.txt",
-        initiative=row.initiative,
-        request=row,
-        status=what,
+        initiative=payment_request.initiative,
+        request=payment_request,
+        status=status_text,
         note=note,
     )
-    notifications.queue_to_payees(session, row, email)
+    notifications.queue_to_payees(session, payment_request, email)
 
 
-def withdraw(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -> None:
+def withdraw_request(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -> None:
     """Withdraw a request that is not yet approved."""
     lock_request(session, row, version)
-    advance(session, actor, row, RequestEvent.WITHDRAW, "återtog rekvisitionen")
+    advance_request(session, actor, row, RequestEvent.WITHDRAW, "återtog rekvisitionen")
     if row.sent_on:
         email = render_email(
             "funding/payments/email/request_withdrawn.txt",
@@ -366,38 +437,51 @@ def withdraw(session: Session, *, actor: Actor, row: PaymentRequest, version: in
         notifications.queue_to_payees(session, row, email)
 
 
-def _lock_all(session: Session, rows: list[PaymentRequest]) -> None:
-    for row in sorted(rows, key=lambda one: one.initiative_id):  # one order, so no deadlock
-        queries.lock(session, row.initiative)
+def _lock_all(session: Session, payment_requests: list[PaymentRequest]) -> None:
+    for payment_request in sorted(
+        payment_requests, key=lambda candidate: candidate.initiative_id
+    ):  # one order, so no deadlock
+        queries.lock_initiative(session, payment_request.initiative)
 
 
-def _payment(row: PaymentRequest) -> Payment:
-    if row.payment is None:
+def _require_payment(payment_request: PaymentRequest) -> Payment:
+    if payment_request.payment is None:
         raise DomainError("transition.not_allowed")
-    return row.payment
+    return payment_request.payment
 
 
-def can_be_listed(session: Session, row: PaymentRequest) -> bool:
+def can_be_listed(session: Session, payment_request: PaymentRequest) -> bool:
     """Return whether a request is approved, unlisted and within the grant (rule PAY)."""
-    waits = row.state is RequestState.APPROVED and _payment(row).list_id is None
-    return waits and not queries.faults(session, row)
+    is_unlisted = (
+        payment_request.state is RequestState.APPROVED
+        and _require_payment(payment_request).list_id is None
+    )
+    return is_unlisted and not queries.check_request(session, payment_request)
 
 
-def make_list(session: Session, *, actor: Actor) -> PaymentList:
+def create_payment_list(session: Session, *, actor: Actor) -> PaymentList:
     """Put all payable requests on a new list; raises DomainError if there are none."""
-    rows = list(queries.requests_in(session, {RequestState.APPROVED}))
-    _lock_all(session, rows)
-    rows = [one for one in rows if can_be_listed(session, one)]
-    if not rows:
+    payment_requests = list(queries.list_requests_in_states(session, {RequestState.APPROVED}))
+    _lock_all(session, payment_requests)
+    payment_requests = [
+        candidate for candidate in payment_requests if can_be_listed(session, candidate)
+    ]
+    if not payment_requests:
         raise DomainError("payment.none_to_list")
     number = counters.allocate(session, "payment_list")
-    made = PaymentList(number=number, made_on=clock.today(), made_by=actor.name)
-    session.add(made)
-    for row in rows:
-        _payment(row).listed = made
-        flag_modified(row, "state")  # a page that showed it as unlisted is out of date
-        _note(session, actor, row, "listed", f"satte upp den på utbetalningslista {number}")
-    return made
+    payment_list = PaymentList(number=number, made_on=clock.today(), made_by=actor.name)
+    session.add(payment_list)
+    for payment_request in payment_requests:
+        _require_payment(payment_request).listed = payment_list
+        flag_modified(payment_request, "state")  # a page that showed it as unlisted is out of date
+        _record_audit(
+            session,
+            actor,
+            payment_request,
+            "listed",
+            f"satte upp den på utbetalningslista {number}",
+        )
+    return payment_list
 
 
 def mark_paid(
@@ -405,7 +489,7 @@ def mark_paid(
 ) -> None:
     """Record that a request is paid and notify the owner; DomainError on ``day``."""
     lock_request(session, row, version)
-    _paid(session, actor, row, day)
+    _record_paid(session, actor, row, day)
 
 
 def mark_list_paid(session: Session, *, actor: Actor, listed: PaymentList, day: date) -> None:
@@ -414,32 +498,40 @@ def mark_list_paid(session: Session, *, actor: Actor, listed: PaymentList, day: 
     Raises:
         DomainError: on ``day``; when nothing is left; when one of them is not to be paid.
     """
-    rows = [one.request for one in listed.payments if one.request]
-    _lock_all(session, rows)
-    rows = [one for one in rows if one.state is RequestState.APPROVED]
-    if not rows:
+    payment_requests = [payment.request for payment in listed.payments if payment.request]
+    _lock_all(session, payment_requests)
+    payment_requests = [
+        candidate for candidate in payment_requests if candidate.state is RequestState.APPROVED
+    ]
+    if not payment_requests:
         raise DomainError("payment.changed")
-    for row in rows:
-        if queries.faults(session, row):
-            raise DomainError("payment.held", number=row.number, name=row.initiative.name)
-        _paid(session, actor, row, day)
+    for payment_request in payment_requests:
+        if queries.check_request(session, payment_request):
+            raise DomainError(
+                "payment.held", number=payment_request.number, name=payment_request.initiative.name
+            )
+        _record_paid(session, actor, payment_request, day)
 
 
-def _paid(session: Session, actor: Actor, row: PaymentRequest, day: date) -> None:
-    payment = _payment(row)
+def _record_paid(
+    session: Session, actor: Actor, payment_request: PaymentRequest, day: date
+) -> None:
+    payment = _require_payment(payment_request)
     if day > clock.today():
         raise DomainError("payment.future", field="day")
     if day < payment.made_on:
         raise DomainError("payment.before_approval", field="day", day=payment.made_on)
-    advance(session, actor, row, RequestEvent.PAY, f"registrerade att den betalades {day}")
+    advance_request(
+        session, actor, payment_request, RequestEvent.PAY, f"registrerade att den betalades {day}"
+    )
     payment.paid_on = day
     email = render_email(
         "funding/payments/email/request_paid.txt",
-        initiative=row.initiative,
-        request=row,
+        initiative=payment_request.initiative,
+        request=payment_request,
         paid_on=day,
     )
-    notifications.queue_to_payees(session, row, email)
+    notifications.queue_to_payees(session, payment_request, email)
 
 
 def mark_unpaid(
@@ -447,10 +539,12 @@ def mark_unpaid(
 ) -> None:
     """Undo the paid mark, as when the bank refused; the payment stays on its list."""
     lock_request(session, row, version)
-    domain.refuse_personal_numbers(note=note)
-    advance(session, actor, row, RequestEvent.UNPAY, f"registrerade att den inte är betald: {note}")
-    _payment(row).paid_on = None
-    for line in queries.account(session, row.initiative).lines:
+    domain.require_no_personal_numbers(note=note)
+    advance_request(
+        session, actor, row, RequestEvent.UNPAY, f"registrerade att den inte är betald: {note}"
+    )
+    _require_payment(row).paid_on = None
+    for line in queries.get_account(session, row.initiative).lines:
         if line.paid < 0:
             raise DomainError("payment.needed", line=line.key)
     email = render_email(

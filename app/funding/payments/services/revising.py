@@ -25,8 +25,8 @@ if TYPE_CHECKING:
     from app.funding.applications.domain.changes import Line
     from app.funding.initiatives.models import Initiative
 
-_log = audit_log.Recorder("economy")
-_advance = audit_log.Transitioner(domain.REQUEST_MACHINE)
+_record_audit = audit_log.Recorder("economy")
+_transition = audit_log.Transitioner(domain.REQUEST_MACHINE)
 
 
 def cut_agreement(
@@ -39,7 +39,7 @@ def cut_agreement(
     """Lower the lines of a signed agreement; ``cuts`` replace those of any earlier revision."""
     earlier_cuts = Counter(agreement.cuts_by_line)
     agreement_services.set_cuts(session, agreement, {})
-    allocated = rules.allocate_cuts(queries.account(session, initiative), cuts)
+    allocated = rules.allocate_cuts(queries.get_account(session, initiative), cuts)
     new_cuts = Counter[tuple[str, int]](dict(allocated.items()))
     agreement_services.set_cuts(session, agreement, new_cuts)
     _reduce_releases(session, actor, initiative, new_cuts - earlier_cuts)
@@ -49,7 +49,7 @@ def _reduce_releases(
     session: Session, actor: Actor | None, initiative: Initiative, cuts: Counter[Line]
 ) -> None:
     """Count what the office has released towards a cut, or the frame would get it back twice."""
-    for release in reversed(queries.line_changes(session, initiative)):
+    for release in reversed(queries.list_line_changes(session, initiative)):
         overlap = min(cuts[release.key], release.ore)
         if release.target or release.struck_on or not overlap:
             continue
@@ -68,21 +68,21 @@ def _reduce_releases(
                     made_by=release.made_by,
                 )
             )
-        sentence = (
+        log_text = (
             f"minskade återföringen till ramen med {format_kronor(overlap)}: beslutet är ändrat"
         )
-        _log(session, actor, initiative, "struck", sentence)
+        _record_audit(session, actor, initiative, "struck", log_text)
 
 
-def follow_revision(
+def adjust_money_after_revision(
     session: Session, actor: Actor | None, initiative: Initiative, *, owed_before: int, cause: str
 ) -> None:
     """Stop approved payments that no longer fit, and claim what was paid above the grant."""
     reason = f"Beslutet om medel är ändrat. Grund för ändringen: {cause}."
-    adjusting.give_way(session, actor, initiative)
+    adjusting.void_overruled_releases(session, actor, initiative)
     _stop_payments(session, actor, initiative, reason)
     _update_claim(session, actor, initiative, owed_before, reason)
-    _log(
+    _record_audit(
         session, actor, initiative, "revised", f"räknade om beloppen efter ändrat beslut ({cause})"
     )
 
@@ -94,16 +94,16 @@ def _stop_payments(
 
     One on a payment list may be paid already, so the office decides about it.
     """
-    for request in queries.requests(session, initiative):
+    for request in queries.list_requests(session, initiative):
         payment = request.payment
         if request.state is not RequestState.APPROVED or payment is None or payment.listed:
             continue
-        if not queries.faults(session, request):
+        if not queries.check_request(session, request):
             continue
-        _advance(session, actor, request, RequestEvent.STOP, f"stoppade utbetalningen: {reason}")
+        _transition(session, actor, request, RequestEvent.STOP, f"stoppade utbetalningen: {reason}")
         request.remark, payment.struck_on = reason, clock.today()
         title = f"Rekvisition {request.number} är stoppad"
-        services.register_letter(session, actor, initiative, title, reason)
+        services.register_outgoing_text(session, actor, initiative, title, reason)
         email = render_email(
             "funding/payments/email/request_stopped.txt",
             initiative=initiative,
@@ -117,19 +117,21 @@ def _update_claim(
     session: Session, actor: Actor | None, initiative: Initiative, owed_before: int, reason: str
 ) -> None:
     """Replace the open claim, if any: an initiative has one at a time."""
-    open_claims = queries.claims(session, initiative)
+    open_claims = queries.list_outstanding_claims(session, initiative)
     claimed = sum(claim.outstanding for claim in open_claims)
-    ore = rules.revise_claim(claimed, owed_before, queries.account(session, initiative).owed)
+    ore = rules.revise_claim(claimed, owed_before, queries.get_account(session, initiative).owed)
     if ore == claimed:
         return
     today = clock.today()
     for claim in open_claims:
         amount = format_kronor(claim.outstanding)
         claim.struck_on = today
-        _log(session, actor, initiative, "struck", f"makulerade återkravet på {amount}: {reason}")
+        _record_audit(
+            session, actor, initiative, "struck", f"makulerade återkravet på {amount}: {reason}"
+        )
         title = "Återkravet är makulerat"
         text = f"Återkravet på {amount} gäller inte längre. {reason}"
-        services.register_letter(session, actor, initiative, title, text)
+        services.register_outgoing_text(session, actor, initiative, title, text)
         email = render_email(
             "funding/payments/email/claim_voided.txt", initiative=initiative, text=text
         )
@@ -138,7 +140,7 @@ def _update_claim(
         new_claim = RepaymentClaim(
             initiative_id=initiative.id,
             ore=ore,
-            giro=queries.own_giro(session),
+            giro=queries.get_association_giro(session),
             note=reason,
             made_on=today,
             due_on=today + domain.TIME_TO_REPAY,

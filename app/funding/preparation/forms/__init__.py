@@ -91,7 +91,10 @@ class StanceForm(Form):
     ground = RadioField(
         "Jävsgrund",
         [Optional()],
-        choices={**{str(k): v for k, v in domain.GROUND_WORDS.items()}, "": "Inget jäv"},
+        choices={
+            **{str(ground): label for ground, label in domain.GROUND_WORDS.items()},
+            "": "Inget jäv",
+        },
     )
     text = LongTextField(
         "Skäl",
@@ -123,18 +126,18 @@ class StanceForm(Form):
 
     def validate(self, extra_validators: Any = None) -> bool:
         """Require a recusal's ground, and refuse fields that do not go with the stance."""
-        right = bool(super().validate(extra_validators))
-        wrong: list[tuple[Any, str]] = []
+        is_valid = bool(super().validate(extra_validators))
+        problems: list[tuple[Any, str]] = []
         if self.recused and not self.ground.data:
-            wrong.append((self.ground, "opinion.ground_missing"))
+            problems.append((self.ground, "opinion.ground_missing"))
         elif self.stance.data and self.ground.data and not self.recused:
-            wrong.append((self.ground, "opinion.ground_alone"))
+            problems.append((self.ground, "opinion.ground_alone"))
         stance = STANCE_BY_WORD.get(self.stance.data or "")
         if self.ore.data and stance not in {None, Stance.GRANT_IN_PART}:
-            wrong.append((self.ore, "opinion.amount_alone"))
-        for field, code in wrong:
+            problems.append((self.ore, "opinion.amount_alone"))
+        for field, code in problems:
             field.errors = [*field.errors, domain.SENTENCES[code]]
-        return right and not wrong
+        return is_valid and not problems
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
@@ -213,16 +216,18 @@ class PositionForm(NumbersForm, EditForm):
     )
 
     @classmethod
-    def for_round(cls, found: Preparation) -> PositionForm:
+    def for_round(cls, preparation: Preparation) -> PositionForm:
         """Build the form from a round's position, or from the one its opinions suggest."""
         stored = {
-            "stance": format_stance(found.position),
-            "ore": found.position_ore,
-            "notes": found.notes,
+            "stance": format_stance(preparation.position),
+            "ore": preparation.position_ore,
+            "notes": preparation.notes,
         }
-        form = cls(data=stored | {"text": found.position_text}, version=found.version_id)
-        if found.position is None and not form.is_submitted():
-            stance, form.ore.data = found.proposed
+        form = cls(
+            data=stored | {"text": preparation.position_text}, version=preparation.version_id
+        )
+        if preparation.position is None and not form.is_submitted():
+            stance, form.ore.data = preparation.proposed
             form.stance.data = format_stance(stance)
         form.stance.flags.optional = False
         return form
@@ -253,11 +258,12 @@ class AgendaForm(forms.Form):
 
     def offer(self, meetings: Iterable[MeetingAhead]) -> None:
         """Set the meetings to choose among, preselecting the board's nearest one."""
-        found = list(meetings)
+        candidates = list(meetings)
         self.meeting_id.choices = {
-            str(one.meeting_id): f"{one.body_name} {ui.short_date(one.held_on)}" for one in found
+            str(candidate.meeting_id): f"{candidate.body_name} {ui.short_date(candidate.held_on)}"
+            for candidate in candidates
         }
-        self.offers_other_bodies = not all(meeting.is_board for meeting in found)
-        boards = [meeting for meeting in found if meeting.is_board]
-        if not self.is_submitted() and (boards or len(found) == 1):
-            self.meeting_id.data = (boards or found)[0].meeting_id
+        self.offers_other_bodies = not all(meeting.is_board for meeting in candidates)
+        boards = [meeting for meeting in candidates if meeting.is_board]
+        if not self.is_submitted() and (boards or len(candidates) == 1):
+            self.meeting_id.data = (boards or candidates)[0].meeting_id

@@ -152,11 +152,11 @@ class GroupMeetingForm(NumbersForm, EditForm):
     @classmethod
     def for_meeting(cls, meeting: GroupMeeting, seats: Sequence[SeatRow]) -> GroupMeetingForm:
         """Build the form from a meeting; with no attendance recorded, everyone is ticked."""
-        names = list(dict.fromkeys(_line(seat) for seat in seats))
-        noted = f"{meeting.present}\n{meeting.absent}".splitlines()
-        new = [name for name in names if name not in noted]
+        names = list(dict.fromkeys(_format_attendee(seat) for seat in seats))
+        recorded_lines = f"{meeting.present}\n{meeting.absent}".splitlines()
+        unrecorded_names = [name for name in names if name not in recorded_lines]
         present = [
-            line if line in names else _called_now(line, new)
+            line if line in names else _match_renamed_seat(line, unrecorded_names)
             for line in meeting.present.splitlines()
             if line.strip()
         ]
@@ -183,18 +183,20 @@ class GroupMeetingForm(NumbersForm, EditForm):
         }
 
 
-def _line(seat: SeatRow) -> str:
+def _format_attendee(seat: SeatRow) -> str:
     """Return "Gun Berg, Norrsele kommun"."""
     return ", ".join(filter(None, (seat.name, seat.member_organisation)))
 
 
-def _called_now(line: str, new: Sequence[str]) -> str:
+def _match_renamed_seat(line: str, candidates: Sequence[str]) -> str:
     """Return the current line for an attendee whose name or member has changed since."""
     name, _, member = line.partition(", ")
-    for one in new:
-        now, _, there = one.partition(", ")
-        if now == name or (there == member and set(now.split()) & set(name.split())):
-            return one
+    for candidate in candidates:
+        candidate_name, _, candidate_member = candidate.partition(", ")
+        if candidate_name == name or (
+            candidate_member == member and set(candidate_name.split()) & set(name.split())
+        ):
+            return candidate
     return line
 
 
@@ -211,7 +213,9 @@ class MatterForm(Form):
     ) -> MatterForm:
         """Return the form with the matters to choose among."""
         form = cls()
-        form.preparation_id.choices = {str(one.id): one.application.name for one in matters} | {
+        form.preparation_id.choices = {
+            str(preparation.id): preparation.application.name for preparation in matters
+        } | {
             f"{cls.UNASSIGNED}{row.id}": f"{row.name} (utan skriftliga yttranden)"
             for row in unassigned
         }

@@ -7,7 +7,13 @@ from app.documents import kinds
 from app.funding.applications.domain import Access, ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
-from app.funding.applications.routes import ONE, POST, filled, see_page, view
+from app.funding.applications.routes import (
+    ONE,
+    POST,
+    application_view,
+    redirect_to_page,
+    render_and_download,
+)
 from app.funding.preparation import queries
 from app.funding.preparation.forms import AgendaForm
 from app.funding.preparation.services import agenda, briefs
@@ -15,68 +21,83 @@ from app.funding.rulings import queries as ruling_queries
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.queries.positions import get_position
 from app.funding.rulings.services import proposals
-from app.funding.rulings.services.proposals import agenda_notices, worded
+from app.funding.rulings.services.proposals import build_agenda_notices, compose_stored_clauses
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor
 from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
 
 
-@view(f"{ONE}/forslag/tjansteskrivelse", HANDLE_APPLICATION)
-def proposal_document(found: Application, _: Access) -> ViewResponse:
+@application_view(f"{ONE}/forslag/tjansteskrivelse", HANDLE_APPLICATION)
+def proposal_document(application: Application, _: Access) -> ViewResponse:
     """Download the official letter to the board in Word, from the saved proposal."""
-    return filled(kinds.TJANSTESKRIVELSE, briefs.official_letter(db.session(), found))
+    return render_and_download(
+        kinds.TJANSTESKRIVELSE, briefs.build_official_letter(db.session(), application)
+    )
 
 
-@view(f"{ONE}/dagordning", HANDLE_APPLICATION, GET_POST)
-def put_on_agenda(found: Application, access: Access) -> ViewResponse:
+@application_view(f"{ONE}/dagordning", HANDLE_APPLICATION, GET_POST)
+def put_on_agenda(application: Application, access: Access) -> ViewResponse:
     """Choose the meeting and put the case on its agenda."""
     session = db.session()
-    ahead, standing = proposals.meetings_ahead(session), proposals.standing_on(session, found)
+    upcoming_meetings, placements = (
+        proposals.list_open_meetings(session),
+        proposals.list_meetings_with_case(session, application),
+    )
     form = AgendaForm(
         data={
-            "background": agenda.background(session, found),
-            "delegated": bool(found.delegated_body_id),
+            "background": agenda.build_default_background(session, application),
+            "delegated": bool(application.delegated_body_id),
         }
     )
-    here = {one.meeting_id for one in standing}
-    on_agenda = found.state is ApplicationState.ON_AGENDA
-    form.offer([one for one in ahead if one.meeting_id in here] if on_agenda else ahead)
-    if form.validate_on_submit() and form.run_service(_place, form, found):
-        done = "Ärendet står på dagordningen med förslaget."
-        if found.state is not ApplicationState.ON_AGENDA:
-            done = "Ärendet står på dagordningen för beredning. Lägg det också på styrelsens."
-        for text, category in agenda_notices(db.session(), found, done, placed=True):
+    placed_meeting_ids = {placement.meeting_id for placement in placements}
+    on_agenda = application.state is ApplicationState.ON_AGENDA
+    form.offer(
+        [meeting for meeting in upcoming_meetings if meeting.meeting_id in placed_meeting_ids]
+        if on_agenda
+        else upcoming_meetings
+    )
+    if form.validate_on_submit() and form.run_service(
+        _put_on_agenda_with_papers, form, application
+    ):
+        message = "Ärendet står på dagordningen med förslaget."
+        if application.state is not ApplicationState.ON_AGENDA:
+            message = "Ärendet står på dagordningen för beredning. Lägg det också på styrelsens."
+        for text, category in build_agenda_notices(db.session(), application, message, placed=True):
             flash(text, category)
-        return redirect_to("applications.put_on_agenda", application_id=found.id)
-    row = ruling_queries.proposal(session, found.id)
-    ruling = ruling_queries.ruling_of(row) if row else None
-    years = frame_queries.room(session, application=found, ruling=ruling)
-    latest = queries.standing(session, found.id)
-    in_preparation = found.state is ApplicationState.IN_PREPARATION
-    open_round = latest if in_preparation and latest and latest.open else None
+        return redirect_to("applications.put_on_agenda", application_id=application.id)
+    proposal = ruling_queries.find_proposal(session, application.id)
+    ruling = ruling_queries.read_ruling(proposal) if proposal else None
+    frame_years = frame_queries.load_frame_years(session, application=application, ruling=ruling)
+    latest_round = queries.find_latest_round(session, application.id)
+    in_preparation = application.state is ApplicationState.IN_PREPARATION
+    open_round = latest_round if in_preparation and latest_round and latest_round.open else None
     has_position = open_round is not None and open_round.position is not None
     return form.render(
         "funding/preparation/put_on_agenda.html",
-        application=found,
-        row=row,
+        application=application,
+        row=proposal,
         saved=ruling,
-        position=get_position(latest),
-        clauses=worded(session, found, row),
-        standing=standing,
+        position=get_position(latest_round),
+        clauses=compose_stored_clauses(session, application, proposal),
+        standing=placements,
         on_agenda=on_agenda,
         open_round=open_round,
-        ready=on_agenda or has_position or found.state is ApplicationState.READY_FOR_BOARD,
+        ready=on_agenda or has_position or application.state is ApplicationState.READY_FOR_BOARD,
         completion_open=access.completion_open,
-        frame=years,
+        frame=frame_years,
     )
 
 
-def _place(session: Session, form: AgendaForm, application: Application) -> None:
+def _put_on_agenda_with_papers(
+    session: Session, form: AgendaForm, application: Application
+) -> None:
     papers = (
-        [agenda.brief_paper(session, require_actor(), application)] if form.with_brief.data else []
+        [agenda.make_brief_paper(session, require_actor(), application)]
+        if form.with_brief.data
+        else []
     )
     if form.with_application.data:
-        papers += agenda.application_paper(session, application)
+        papers += agenda.list_application_papers(session, application)
     agenda.put_on_agenda(
         session,
         actor=require_actor(),
@@ -89,10 +110,10 @@ def _place(session: Session, form: AgendaForm, application: Application) -> None
     )
 
 
-@view(f"{ONE}/dagordning/ta-av", HANDLE_APPLICATION, POST)
-def take_off_agenda(found: Application, _: Access) -> ViewResponse:
+@application_view(f"{ONE}/dagordning/ta-av", HANDLE_APPLICATION, POST)
+def take_off_agenda(application: Application, _: Access) -> ViewResponse:
     """Take the case off the agenda."""
     with db.transaction() as session:
-        agenda.take_off_agenda(session, actor=require_actor(), application_id=found.id)
-    done = "Ärendet är borttaget från dagordningen och åter klart för styrelsen."
-    return see_page("applications.put_on_agenda", found.id, done)
+        agenda.take_off_agenda(session, actor=require_actor(), application_id=application.id)
+    message = "Ärendet är borttaget från dagordningen och åter klart för styrelsen."
+    return redirect_to_page("applications.put_on_agenda", application.id, message)

@@ -6,7 +6,7 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import OpinionState, differences
 from app.funding.applications.models import Opinion
 from app.funding.preparation import queries
-from app.funding.preparation.domain import sees_opinions
+from app.funding.preparation.domain import can_see_opinions
 from app.funding.preparation.forms import LinkOpinionForm
 from app.funding.preparation.services import links, rounds
 from app.funding.rulings import queries as ruling_queries
@@ -38,14 +38,14 @@ def _show_refusal(error: _RefusedLinkError) -> ViewResponse:
 
 
 @pages.after_request
-def _keep_address_private(response: Response) -> Response:
+def _keep_url_private(response: Response) -> Response:
     # Not "no-referrer": the CSRF check needs the origin.
     response.headers["Referrer-Policy"] = "strict-origin"
     response.headers["X-Robots-Tag"] = "noindex, nofollow"
     return response
 
 
-def _open_link(token: str) -> links.LinkAccess:
+def _require_valid_link(token: str) -> links.LinkAccess:
     link = links.resolve_link(db.session(), token)
     if link is None:
         raise _RefusedLinkError
@@ -69,35 +69,35 @@ def opinion(token: str) -> ViewResponse:
 
     A GET changes nothing, since mail scanners follow links.
     """
-    session, link = db.session(), _open_link(token)
-    chosen, application = _choose_opinion(link), link.round.application
-    form = LinkOpinionForm.for_opinion(chosen)
+    session, link = db.session(), _require_valid_link(token)
+    chosen_opinion, application = _choose_opinion(link), link.round.application
+    form = LinkOpinionForm.for_opinion(chosen_opinion)
     if form.validate_on_submit() and form.run_service(
-        links.submit_opinion, holder=link.holder, opinion=chosen, **form.service_kwargs
+        links.submit_opinion, holder=link.holder, opinion=chosen_opinion, **form.service_kwargs
     ):
-        return redirect_to(".opinion", token=token, medlem=chosen.member_organisation_id)
-    answers = application_queries.counting_answers(session, application.id)
+        return redirect_to(".opinion", token=token, medlem=chosen_opinion.member_organisation_id)
+    answers = application_queries.get_effective_answers(session, application.id)
     files, withheld = links.list_files(session, link.round)
     return form.render(
         "funding/preparation/opinion_by_link.html",
         token=token,
         link=link,
-        chosen=chosen,
+        chosen=chosen_opinion,
         application=application,
         answers=answers,
-        sections=differences.shown(application.form, answers),
-        comparison=ruling_queries.comparison(session, application),
-        years=queries.applied_years(session, application.id),
+        sections=differences.format_answers(application.form, answers),
+        comparison=ruling_queries.build_comparison(session, application),
+        years=queries.list_applied_years(session, application.id),
         files=files,
         has_withheld=bool(withheld),
-        visible=sees_opinions(
+        visible=can_see_opinions(
             unbound=False, own=[row.state for row in link.opinions], others_open=True
         ),
-        hints=rounds.own_hints(
+        hints=rounds.list_own_recusal_hints(
             session,
-            access=application_queries.access(session, application),
+            access=application_queries.load_access(session, application),
             person_id=link.holder.person_id,
-            member=chosen.organisation,
+            member=chosen_opinion.organisation,
         ),
     )
 
@@ -105,5 +105,5 @@ def opinion(token: str) -> ViewResponse:
 @pages.get("/bilaga/<int:file_id>")
 @requires(PUBLIC)
 def attachment(token: str, file_id: int) -> ViewResponse:
-    files, _ = links.list_files(db.session(), _open_link(token).round)
+    files, _ = links.list_files(db.session(), _require_valid_link(token).round)
     return download_stored(db.or_404({file.id: file.file_version for file in files}.get(file_id)))

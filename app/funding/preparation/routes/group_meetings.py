@@ -17,9 +17,9 @@ from app.funding.applications.policies import (
     KEEP_GROUPS,
     READ_GROUPS,
 )
-from app.funding.applications.queries import access, counting_answers
+from app.funding.applications.queries import get_effective_answers, load_access
 from app.funding.preparation import queries
-from app.funding.preparation.documents import report_context
+from app.funding.preparation.documents import build_group_report_context
 from app.funding.preparation.forms.group_meetings import (
     GroupMeetingForm,
     MatterForm,
@@ -27,7 +27,10 @@ from app.funding.preparation.forms.group_meetings import (
 )
 from app.funding.preparation.services import opinions
 from app.funding.preparation.services import rounds as services
-from app.funding.preparation.services.opinions import may_see, notes_place
+from app.funding.preparation.services.opinions import (
+    can_see_round_opinions,
+    get_meeting_notes_place,
+)
 from app.kernel.core import clock
 from app.kernel.core.actor import is_auditor, is_office
 from app.kernel.core.errors import DomainError, NotFound
@@ -40,32 +43,34 @@ _LIST = "/grupper"
 _ONE = f"{_LIST}/<int:meeting_id>"
 
 
-def _read(meeting_id: int) -> GroupMeeting:
+def _get_meeting_or_404(meeting_id: int) -> GroupMeeting:
     """Return a group meeting that the user may read; 404 for another group's."""
-    found = queries.group_meeting(db.session(), meeting_id)
-    if not require_actor().may(READ_GROUPS, found.body_id):
+    meeting = queries.get_group_meeting(db.session(), meeting_id)
+    if not require_actor().may(READ_GROUPS, meeting.body_id):
         raise NotFound
-    return found
+    return meeting
 
 
-def _hidden(rounds: Iterable[Preparation]) -> frozenset[int]:
+def _get_hidden_round_ids(rounds: Iterable[Preparation]) -> frozenset[int]:
     """Return the ids of rounds hidden until the user gives an opinion (rule PREP)."""
     session, actor = db.session(), require_actor()
     if actor.may(KEEP_GROUPS):
         return frozenset()
     return frozenset(
-        one.id
-        for one in rounds
-        if not may_see(session, actor=actor, access=access(session, one.application), round_=one)
+        round_.id
+        for round_ in rounds
+        if not can_see_round_opinions(
+            session, actor=actor, access=load_access(session, round_.application), round_=round_
+        )
     )
 
 
-def _reported(meeting_id: int) -> GroupMeeting:
+def _get_meeting_for_report(meeting_id: int) -> GroupMeeting:
     """Return a meeting whose report the user may read; 404 if any round is hidden."""
-    found = _read(meeting_id)
-    if _hidden(queries.treated(db.session(), meeting_id)):
+    meeting = _get_meeting_or_404(meeting_id)
+    if _get_hidden_round_ids(queries.list_meeting_rounds(db.session(), meeting_id)):
         raise NotFound
-    return found
+    return meeting
 
 
 @routes.pages.get(_LIST)
@@ -73,12 +78,12 @@ def _reported(meeting_id: int) -> GroupMeeting:
 def group_meetings() -> ViewResponse:
     """List the meetings of the groups that the person may read of."""
     session, actor = db.session(), require_actor()
-    everything = is_office(actor, None) or is_auditor(actor, None)
-    own = [body_id for _, body_id in sorted(actor.seats, key=str) if body_id is not None]
+    sees_all = is_office(actor, None) or is_auditor(actor, None)
+    own_body_ids = [body_id for _, body_id in sorted(actor.seats, key=str) if body_id is not None]
     return render_template(
         "funding/preparation/group_meetings.html",
-        meetings=queries.group_meetings(session, None if everything else own),
-        matters=queries.matters_by_meeting(session),
+        meetings=queries.list_group_meetings(session, None if sees_all else own_body_ids),
+        matters=queries.count_matters_by_meeting(session),
         today=clock.today(),
         may_keep=actor.may(KEEP_GROUPS),
     )
@@ -90,7 +95,7 @@ def group_meeting_new() -> ViewResponse:
     """Create a meeting for a preparatory group."""
     form = NewMeetingForm.for_bodies(queries.list_groups(db.session()))
     if form.validate_on_submit() and (
-        made := form.run_for_result(
+        meeting := form.run_for_result(
             opinions.create_meeting,
             actor=require_actor(),
             body_id=int(form.body_id.data),
@@ -99,7 +104,7 @@ def group_meeting_new() -> ViewResponse:
         )
     ):
         return flash_and_redirect(
-            "Mötet är skapat.", "applications.group_meeting", meeting_id=made.id
+            "Mötet är skapat.", "applications.group_meeting", meeting_id=meeting.id
         )
     return form.render("funding/preparation/group_meeting_new.html")
 
@@ -108,27 +113,29 @@ def group_meeting_new() -> ViewResponse:
 @requires(READ_GROUPS)
 def group_meeting(meeting_id: int) -> ViewResponse:
     """Show a group's meeting; on POST, save attendance and all positions, or nothing."""
-    session, meeting = db.session(), _read(meeting_id)
-    keeper = require_actor().may(KEEP_GROUPS)
-    if request.method == "POST" and not keeper:
+    session, meeting = db.session(), _get_meeting_or_404(meeting_id)
+    can_edit = require_actor().may(KEEP_GROUPS)
+    if request.method == "POST" and not can_edit:
         raise NotFound
-    rounds = queries.treated(session, meeting.id)
+    rounds = queries.list_meeting_rounds(session, meeting.id)
     seats = organisation.list_seats_on(session, body_id=meeting.body_id, day=meeting.held_on)
     form = GroupMeetingForm.for_meeting(meeting, seats)
-    if keeper:
+    if can_edit:
         form.add_positions(rounds)
-    save = form.explaining(notes_place(meeting_id), partial(_save_meeting, form=form))
+    save = form.with_number_explanation(
+        get_meeting_notes_place(meeting_id), partial(_save_meeting, form=form)
+    )
     if form.run_on_submit(save, meeting_id=meeting_id):
-        return _after_saving(meeting)
-    addable = queries.addable(session, meeting) if keeper else []
-    unassigned = queries.list_unassigned(session) if keeper else []
+        return _redirect_after_saving(meeting)
+    addable = queries.list_addable_rounds(session, meeting) if can_edit else []
+    unassigned = queries.list_unassigned(session) if can_edit else []
     return form.render(
         "funding/preparation/group_meeting.html",
         meeting=meeting,
-        keeper=keeper,
+        keeper=can_edit,
         rounds=rounds,
-        answers={row.id: counting_answers(session, row.application_id) for row in rounds},
-        hidden=_hidden(rounds),
+        answers={row.id: get_effective_answers(session, row.application_id) for row in rounds},
+        hidden=_get_hidden_round_ids(rounds),
         is_held=meeting.held_on <= clock.today(),
         matter_form=MatterForm.for_matters(addable, unassigned) if addable or unassigned else None,
     )
@@ -139,7 +146,9 @@ def _save_meeting(session: Session, *, form: GroupMeetingForm, **values: Any) ->
     for position in form.submitted_positions:
         application = position.round.application
         with position.catch_domain_errors():
-            position.explaining(get_screening_place(application), services.set_position)(
+            position.with_number_explanation(
+                get_screening_place(application), services.set_position
+            )(
                 session,
                 actor=require_actor(),
                 application_id=application.id,
@@ -150,11 +159,11 @@ def _save_meeting(session: Session, *, form: GroupMeetingForm, **values: Any) ->
         raise DomainError("group.nothing_saved")
 
 
-def _after_saving(meeting: GroupMeeting) -> ViewResponse:
+def _redirect_after_saving(meeting: GroupMeeting) -> ViewResponse:
     if request.form.get("do") != "report":
         return flash_and_redirect("Mötet är sparat.", ".group_meeting", meeting_id=meeting.id)
     file, form = meeting.file_version, Form()
-    is_current = file is not None and file.data == report_context(db.session(), meeting)
+    is_current = file is not None and file.data == build_group_report_context(db.session(), meeting)
     if is_current or form.run_service(
         opinions.make_report, actor=require_actor(), meeting_id=meeting.id
     ):
@@ -167,17 +176,17 @@ def _after_saving(meeting: GroupMeeting) -> ViewResponse:
 @requires(KEEP_GROUPS)
 def group_matter(meeting_id: int) -> ViewResponse:
     """Add an application to a group's meeting, or remove it. No e-mail is sent."""
-    do, _, number = request.form.get("do", "").partition(":")
-    chosen, actor = number or request.form.get("preparation_id", ""), require_actor()
+    action, _, posted_id = request.form.get("do", "").partition(":")
+    choice, actor = posted_id or request.form.get("preparation_id", ""), require_actor()
     with db.transaction() as session:
-        if chosen.startswith(MatterForm.UNASSIGNED):
-            application_id = coerce_id(chosen.removeprefix(MatterForm.UNASSIGNED))
+        if choice.startswith(MatterForm.UNASSIGNED):
+            application_id = coerce_id(choice.removeprefix(MatterForm.UNASSIGNED))
             services.assign_to_meeting(
                 session, actor=actor, meeting_id=meeting_id, application_id=application_id
             )
         else:
-            act = opinions.remove_matter if do == "remove" else opinions.add_matter
-            act(session, actor=actor, meeting_id=meeting_id, preparation_id=coerce_id(chosen))
+            service = opinions.remove_matter if action == "remove" else opinions.add_matter
+            service(session, actor=actor, meeting_id=meeting_id, preparation_id=coerce_id(choice))
     return redirect_to("applications.group_meeting", meeting_id=meeting_id, _anchor="arenden")
 
 
@@ -185,21 +194,21 @@ def group_matter(meeting_id: int) -> ViewResponse:
 @requires(READ_GROUPS)
 def group_report(meeting_id: int) -> ViewResponse:
     """Preview the group's report; on POST, the office stores it in Word."""
-    meeting = _reported(meeting_id)
-    keeper = require_actor().may(KEEP_GROUPS)
+    meeting = _get_meeting_for_report(meeting_id)
+    can_edit = require_actor().may(KEEP_GROUPS)
     form = Form()
-    if keeper and form.run_on_submit(opinions.make_report, meeting_id=meeting_id):
-        told = "Rapporten är gjord och registrerad."
-        return flash_and_redirect(told, "applications.group_report", meeting_id=meeting_id)
+    if can_edit and form.run_on_submit(opinions.make_report, meeting_id=meeting_id):
+        message = "Rapporten är gjord och registrerad."
+        return flash_and_redirect(message, "applications.group_report", meeting_id=meeting_id)
     file = meeting.file_version
-    shown = report_context(db.session(), meeting)
+    context = build_group_report_context(db.session(), meeting)
     return form.render(
         "funding/preparation/group_report.html",
         meeting=meeting,
-        d=shown,
+        d=context,
         file=file,
-        same=file is not None and file.data == shown,
-        keeper=keeper,
+        same=file is not None and file.data == context,
+        keeper=can_edit,
     )
 
 
@@ -207,4 +216,4 @@ def group_report(meeting_id: int) -> ViewResponse:
 @requires(READ_GROUPS)
 def group_report_file(meeting_id: int) -> ViewResponse:
     """Download the group's stored report."""
-    return routes.stored(_reported(meeting_id).file_version)
+    return routes.download_file_or_404(_get_meeting_for_report(meeting_id).file_version)

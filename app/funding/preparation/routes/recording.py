@@ -17,11 +17,11 @@ _OPINION = f"{routes.ONE}/beredning/yttrande/<int:opinion_id>"
 
 def _get_opinion(application: Application, opinion_id: int) -> Opinion:
     """Return an opinion of the application's latest round; raises NotFound."""
-    latest = db.or_404(queries.standing(db.session(), application.id))
+    latest = db.or_404(queries.find_latest_round(db.session(), application.id))
     return db.or_404({row.id: row for row in latest.opinions}.get(opinion_id))
 
 
-@routes.view(f"{_OPINION}/registrera", HANDLE_APPLICATION, GET_POST)
+@routes.application_view(f"{_OPINION}/registrera", HANDLE_APPLICATION, GET_POST)
 def record_opinion(application: Application, _: Access, opinion_id: int) -> ViewResponse:
     """Let the office enter an opinion that it received outside Klubba.
 
@@ -29,14 +29,14 @@ def record_opinion(application: Application, _: Access, opinion_id: int) -> View
     """
     opinion = _get_opinion(application, opinion_id)
     form = RecordOpinionForm(data={"received_on": clock.today()})
-    record = form.explaining(
+    record = form.with_number_explanation(
         notifications.get_screening_place(application), recording.record_opinion
     )
     if form.run_on_submit(record, opinion_id=opinion.id):
         message = (
             f"Yttrandet från {opinion.organisation} är registrerat. Ingen e-post har skickats."
         )
-        return routes.see_page("applications.preparation", application.id, message)
+        return routes.redirect_to_page("applications.preparation", application.id, message)
     return form.render(
         "funding/preparation/record_opinion.html",
         application=application,
@@ -46,10 +46,10 @@ def record_opinion(application: Application, _: Access, opinion_id: int) -> View
     )
 
 
-@routes.view(f"{_OPINION}/angra", HANDLE_APPLICATION, routes.POST)
+@routes.application_view(f"{_OPINION}/angra", HANDLE_APPLICATION, routes.POST)
 def undo_opinion(application: Application, _: Access, opinion_id: int) -> ViewResponse:
     opinion = _get_opinion(application, opinion_id)
     with db.transaction() as session:
         recording.undo_record(session, actor=require_actor(), opinion_id=opinion.id)
     message = f"Registreringen av yttrandet från {opinion.organisation} är ångrad."
-    return routes.see_page("applications.preparation", application.id, message)
+    return routes.redirect_to_page("applications.preparation", application.id, message)

@@ -18,9 +18,9 @@ from app.funding.preparation.forms import (
     TimesForm,
 )
 from app.funding.preparation.services import rounds as services
-from app.funding.preparation.services.briefs import brief, make_brief
+from app.funding.preparation.services.briefs import build_brief, make_brief
 from app.funding.preparation.services.links import check_request
-from app.funding.preparation.services.opinions import may_see
+from app.funding.preparation.services.opinions import can_see_round_opinions
 from app.funding.rulings import queries as ruling_queries
 from app.kernel.core import clock
 from app.kernel.core.errors import NotFound
@@ -38,29 +38,38 @@ _ASSIGNABLE = frozenset({ApplicationState.REGISTERED, ApplicationState.IN_PREPAR
 @requires(READ_PREPARATION)
 def preparation(application_id: int) -> ViewResponse:
     """Show every round: who has answered, their opinions and the group's position."""
-    return _preparation_page(*routes.opened(application_id, READ_PREPARATION), Form())
+    return _render_preparation_page(
+        *routes.get_application_or_404(application_id, READ_PREPARATION), Form()
+    )
 
 
-def _preparation_page(application: Application, access: Access, form: Form) -> ViewResponse:
+def _render_preparation_page(application: Application, access: Access, form: Form) -> ViewResponse:
     session, actor = db.session(), require_actor()
-    found = queries.rounds(session, application.id)
-    shown = [(one, may_see(session, actor=actor, access=access, round_=one)) for one in found]
+    all_rounds = queries.list_rounds(session, application.id)
+    rounds_with_visibility = [
+        (round_, can_see_round_opinions(session, actor=actor, access=access, round_=round_))
+        for round_ in all_rounds
+    ]
     return form.render(
         "funding/preparation/preparation.html",
         application=application,
         state_word=OFFICE_WORDS[application.state],
-        rounds=shown,
-        meetings=[one for one in found if one.meeting_id and actor.may(READ_GROUPS, one.body_id)],
+        rounds=rounds_with_visibility,
+        meetings=[
+            round_
+            for round_ in all_rounds
+            if round_.meeting_id and actor.may(READ_GROUPS, round_.body_id)
+        ],
         office=actor.may(HANDLE_APPLICATION, access),
-        has_proposal=ruling_queries.proposal(session, application.id) is not None,
-        own=found and queries.own_opinions(session, found[0], actor.person_id),
-        brief_shown=all(visible for _, visible in shown),
+        has_proposal=ruling_queries.find_proposal(session, application.id) is not None,
+        own=all_rounds and queries.list_own_opinions(session, all_rounds[0], actor.person_id),
+        brief_shown=all(visible for _, visible in rounds_with_visibility),
     )
 
 
-def _in_state(application_id: int, *states: ApplicationState) -> Application:
+def _get_in_state_or_404(application_id: int, *states: ApplicationState) -> Application:
     """Return an application for the office; 404 unless it is in one of the states."""
-    application, _ = routes.opened(application_id, HANDLE_APPLICATION)
+    application, _ = routes.get_application_or_404(application_id, HANDLE_APPLICATION)
     if application.state not in states:
         raise NotFound
     return application
@@ -70,12 +79,12 @@ def _in_state(application_id: int, *states: ApplicationState) -> Application:
 @requires(HANDLE_APPLICATION)
 def prepare(application_id: int) -> ViewResponse:
     """Choose which group prepares the application, and by when."""
-    application = _in_state(application_id, *_ASSIGNABLE)
+    application = _get_in_state_or_404(application_id, *_ASSIGNABLE)
     groups = queries.list_groups(db.session())
     form = AssignForm.for_bodies(groups)
     if form.validate_on_submit() and (
-        made := form.run_for_result(
-            services.assign,
+        round_ := form.run_for_result(
+            services.assign_to_group,
             actor=require_actor(),
             application_id=application_id,
             body_id=int(form.body_id.data),
@@ -85,22 +94,23 @@ def prepare(application_id: int) -> ViewResponse:
             notify=True,
         )
     ):
-        if made.meeting_only:
-            message = f"Ansökan bereds av {made.group}. Ingen e-post har skickats."
-            return routes.see_page("applications.preparation", application_id, message)
-        asked = len(made.opinions)
-        words = pluralize(asked, "en medlem", "medlemmar")
-        told = f"Ansökan bereds nu, och {words} är ombedda att yttra sig."
-        return routes.see_page("applications.preparation", application_id, told)
+        if round_.meeting_only:
+            message = f"Ansökan bereds av {round_.group}. Ingen e-post har skickats."
+            return routes.redirect_to_page("applications.preparation", application_id, message)
+        member_count = len(round_.opinions)
+        members_text = pluralize(member_count, "en medlem", "medlemmar")
+        success_message = f"Ansökan bereds nu, och {members_text} är ombedda att yttra sig."
+        return routes.redirect_to_page("applications.preparation", application_id, success_message)
     session, today = db.session(), clock.today()
     return form.render(
         "funding/preparation/prepare.html",
         application=application,
         groups=groups,
         members={
-            body.id: queries.seated_members(session, body_id=body.id, day=today) for body in groups
+            body.id: queries.list_seated_members(session, body_id=body.id, day=today)
+            for body in groups
         },
-        latest=queries.standing(session, application_id),
+        latest=queries.find_latest_round(session, application_id),
         send_check=check_request(session, application, [body.id for body in groups]),
     )
 
@@ -109,34 +119,36 @@ def prepare(application_id: int) -> ViewResponse:
 @requires(HANDLE_APPLICATION)
 def preparation_times(application_id: int) -> ViewResponse:
     """Change the date of the group's meeting or the due date for opinions."""
-    application, standing = _open_round(application_id)
-    form = TimesForm(obj=standing)
-    if form.run_on_submit(services.reschedule, application_id=application_id):
-        return routes.see_page("applications.preparation", application_id, "Tiden är ändrad.")
-    page = "funding/preparation/preparation_times.html"
-    return form.render(page, application=application, standing=standing)
+    application, round_ = _get_open_round_or_404(application_id)
+    form = TimesForm(obj=round_)
+    if form.run_on_submit(services.reschedule_round, application_id=application_id):
+        return routes.redirect_to_page(
+            "applications.preparation", application_id, "Tiden är ändrad."
+        )
+    template = "funding/preparation/preparation_times.html"
+    return form.render(template, application=application, standing=round_)
 
 
-def _open_round(application_id: int) -> tuple[Application, Preparation]:
+def _get_open_round_or_404(application_id: int) -> tuple[Application, Preparation]:
     """Return an application in preparation with its open round; raises NotFound."""
-    application = _in_state(application_id, ApplicationState.IN_PREPARATION)
-    standing = queries.standing(db.session(), application_id)
-    if standing is None or not standing.open:
+    application = _get_in_state_or_404(application_id, ApplicationState.IN_PREPARATION)
+    round_ = queries.find_latest_round(db.session(), application_id)
+    if round_ is None or not round_.open:
         raise NotFound
-    return application, standing
+    return application, round_
 
 
 @routes.pages.route(f"{_PAGE}/stallningstagande", methods=GET_POST)
 @requires(HANDLE_APPLICATION)
 def position(application_id: int) -> ViewResponse:
     """Edit the group's position, shown beside its members' opinions."""
-    application, standing = _open_round(application_id)
-    form = PositionForm.for_round(standing)
-    if form.saves(services.set_position, application):
-        told = "Gruppens ställningstagande är sparat."
-        return routes.see_page("applications.preparation", application_id, told)
+    application, round_ = _get_open_round_or_404(application_id)
+    form = PositionForm.for_round(round_)
+    if form.save_on_submit(services.set_position, application):
+        message = "Gruppens ställningstagande är sparat."
+        return routes.redirect_to_page("applications.preparation", application_id, message)
     return form.render(
-        "funding/preparation/position.html", application=application, standing=standing
+        "funding/preparation/position.html", application=application, standing=round_
     )
 
 
@@ -144,42 +156,46 @@ def position(application_id: int) -> ViewResponse:
 @requires(HANDLE_APPLICATION)
 def preparation_skip(application_id: int) -> ViewResponse:
     """Ask for a reason, then send the application to the board without preparation."""
-    application = _in_state(application_id, ApplicationState.REGISTERED)
+    application = _get_in_state_or_404(application_id, ApplicationState.REGISTERED)
     form = ReasonForm()
-    if form.saves(services.go_without, application):
-        told = "Ansökan är klar för styrelsen, utan beredning."
-        return routes.see_page("applications.workspace", application_id, told)
+    if form.save_on_submit(services.skip_preparation, application):
+        message = "Ansökan är klar för styrelsen, utan beredning."
+        return routes.redirect_to_page("applications.workspace", application_id, message)
     return form.render("funding/preparation/preparation_skip.html", application=application)
 
 
-@routes.view(f"{_PAGE}/klar", HANDLE_APPLICATION, routes.POST)
+@routes.application_view(f"{_PAGE}/klar", HANDLE_APPLICATION, routes.POST)
 def preparation_close(application: Application, access: Access) -> ViewResponse:
     """End the preparation: the application is ready for the board."""
     form = Form()
-    if form.run_service(services.close, actor=require_actor(), application_id=application.id):
-        told = "Beredningen är klar. Ansökan väntar på att läggas på en dagordning."
-        return routes.see_page("applications.workspace", application.id, told)
-    return _preparation_page(application, access, form)
+    if form.run_service(services.close_round, actor=require_actor(), application_id=application.id):
+        message = "Beredningen är klar. Ansökan väntar på att läggas på en dagordning."
+        return routes.redirect_to_page("applications.workspace", application.id, message)
+    return _render_preparation_page(application, access, form)
 
 
-@routes.view(f"{_PAGE}/begar-igen", HANDLE_APPLICATION, routes.POST)
+@routes.application_view(f"{_PAGE}/begar-igen", HANDLE_APPLICATION, routes.POST)
 def preparation_request_again(application: Application, access: Access) -> ViewResponse:
     form = Form()
     if count := form.run_for_result(
-        services.request_again, actor=require_actor(), application_id=application.id
+        services.resend_opinion_request, actor=require_actor(), application_id=application.id
     ):
         message = f"Begäran om yttrande skickas till {pluralize(count, 'en person', 'personer')}."
-        return routes.see_page("applications.preparation", application.id, message)
-    return _preparation_page(application, access, form)
+        return routes.redirect_to_page("applications.preparation", application.id, message)
+    return _render_preparation_page(application, access, form)
 
 
-@routes.view(f"{_PAGE}/ta-tillbaka", HANDLE_APPLICATION, routes.POST)
+@routes.application_view(f"{_PAGE}/ta-tillbaka", HANDLE_APPLICATION, routes.POST)
 def preparation_take_back(application: Application, access: Access) -> ViewResponse:
     """Return an application that is ready for the board to its preparatory group."""
     form = Form()
-    if form.run_service(services.take_back, actor=require_actor(), application_id=application.id):
-        return routes.see_page("applications.preparation", application.id, "Ansökan bereds igen.")
-    return _preparation_page(application, access, form)
+    if form.run_service(
+        services.reopen_preparation, actor=require_actor(), application_id=application.id
+    ):
+        return routes.redirect_to_page(
+            "applications.preparation", application.id, "Ansökan bereds igen."
+        )
+    return _render_preparation_page(application, access, form)
 
 
 @routes.pages.route(f"{_PAGE}/underlag", methods=GET_POST)
@@ -187,31 +203,31 @@ def preparation_take_back(application: Application, access: Access) -> ViewRespo
 def preparation_brief(application_id: int) -> ViewResponse:
     """Preview the brief to the board; on POST, the office stores it in Word."""
     session = db.session()
-    application, access = _briefed(application_id)
-    office = require_actor().may(HANDLE_APPLICATION, access)
+    application, access = _get_for_brief_or_404(application_id)
+    can_handle = require_actor().may(HANDLE_APPLICATION, access)
     form = Form()
-    if office and form.run_on_submit(make_brief, application_id=application_id):
-        told = "Underlaget är gjort och registrerat i ärendet."
-        return routes.see_page("applications.preparation_brief", application_id, told)
-    stored_brief = queries.stored_brief(session, application.case_id or 0)
-    shown = brief(session, application)
+    if can_handle and form.run_on_submit(make_brief, application_id=application_id):
+        message = "Underlaget är gjort och registrerat i ärendet."
+        return routes.redirect_to_page("applications.preparation_brief", application_id, message)
+    stored_brief = queries.find_stored_brief(session, application.case_id or 0)
+    context = build_brief(session, application)
     return form.render(
         "funding/preparation/brief.html",
         application=application,
-        d=shown,
+        d=context,
         stored=stored_brief,
-        same=stored_brief is not None and stored_brief.data == shown,
-        office=office,
+        same=stored_brief is not None and stored_brief.data == context,
+        office=can_handle,
     )
 
 
-def _briefed(application_id: int) -> tuple[Application, Access]:
+def _get_for_brief_or_404(application_id: int) -> tuple[Application, Access]:
     """Return an application and its access facts; 404 unless its opinions are visible."""
     session = db.session()
-    application, access = routes.opened(application_id, READ_PREPARATION)
-    latest = queries.standing(session, application_id)
-    if latest is not None and not may_see(
-        session, actor=require_actor(), access=access, round_=latest
+    application, access = routes.get_application_or_404(application_id, READ_PREPARATION)
+    latest_round = queries.find_latest_round(session, application_id)
+    if latest_round is not None and not can_see_round_opinions(
+        session, actor=require_actor(), access=access, round_=latest_round
     ):
         raise NotFound
     return application, access
@@ -221,5 +237,7 @@ def _briefed(application_id: int) -> tuple[Application, Access]:
 @requires(READ_PREPARATION)
 def preparation_document(application_id: int) -> ViewResponse:
     """Download the latest stored brief."""
-    application, _ = _briefed(application_id)
-    return routes.stored(queries.stored_brief(db.session(), application.case_id or 0))
+    application, _ = _get_for_brief_or_404(application_id)
+    return routes.download_file_or_404(
+        queries.find_stored_brief(db.session(), application.case_id or 0)
+    )

@@ -19,8 +19,8 @@ from app.funding.preparation import queries
 from app.funding.preparation.services import briefs, rounds
 from app.funding.rulings import domain as ruling_domain
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.queries import comparison
-from app.funding.rulings.services.proposals import meetings_ahead, to_matter_ruling
+from app.funding.rulings.queries import build_comparison
+from app.funding.rulings.services.proposals import list_open_meetings, to_matter_ruling
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
@@ -51,31 +51,42 @@ def put_on_agenda(
             there is no proposal or that a completion is waited for; ``matter.meeting_begun``;
             ``board.proposal_outdated`` when a completion has lowered what is applied for.
     """
-    application = application_queries.application(session, application_id)
-    row = ruling_queries.proposal(session, application.id)
+    application = application_queries.get_application(session, application_id)
+    proposal = ruling_queries.find_proposal(session, application.id)
     if application.state is ApplicationState.IN_PREPARATION:
-        rounds.close(session, actor=actor, application_id=application.id)
-    placed = application.state is ApplicationState.ON_AGENDA
-    if not placed:
-        waits = application_queries.access(session, application).completion_open
-        facts = domain.ApplicationFacts(completion_open=waits, proposal_made=row is not None)
+        rounds.close_round(session, actor=actor, application_id=application.id)
+    is_on_agenda = application.state is ApplicationState.ON_AGENDA
+    if not is_on_agenda:
+        is_completion_open = application_queries.load_access(session, application).completion_open
+        facts = domain.ApplicationFacts(
+            completion_open=is_completion_open, proposal_made=proposal is not None
+        )
         domain.APPLICATION_MACHINE.next_state(
             application.state, ApplicationEvent.PUT_ON_AGENDA, facts
         )
-    meeting = next((m for m in meetings_ahead(session) if m.meeting_id == meeting_id), None)
+    meeting = next(
+        (
+            candidate
+            for candidate in list_open_meetings(session)
+            if candidate.meeting_id == meeting_id
+        ),
+        None,
+    )
     if meeting is None:
         raise DomainError("board.no_such_meeting", field="meeting_id")
-    if row is None:
+    if proposal is None:
         raise DomainError("application.no_proposal")
-    applied = ruling_domain.in_full(ruling_queries.lines_of(session, application.id))
-    if not application.topic and sum(one.ore for one in row.lines) > sum(applied.values()):
+    applied = ruling_domain.get_full_amounts(
+        ruling_queries.list_applied_lines(session, application.id)
+    )
+    if not application.topic and sum(line.ore for line in proposal.lines) > sum(applied.values()):
         raise DomainError("board.proposal_outdated")
     matter = AgendaMatter(
-        case_id=application_queries.case_id_of(application),
+        case_id=application_queries.get_case_id(application),
         heading=f"{application.about}, {application.name}",
         background=background.strip(),
         presenter=presenter.strip(),
-        ruling=to_matter_ruling(session, application, ruling_queries.ruling_of(row)),
+        ruling=to_matter_ruling(session, application, ruling_queries.read_ruling(proposal)),
         papers=tuple(papers),
     )
     if meeting.body_id == organisation.get_board(session).id:
@@ -88,7 +99,7 @@ def put_on_agenda(
         meeting_id=meeting.meeting_id,
         proposal=matter,
     )
-    return row
+    return proposal
 
 
 def take_off_agenda(session: Session, *, actor: Actor, application_id: int) -> Application:
@@ -97,55 +108,59 @@ def take_off_agenda(session: Session, *, actor: Actor, application_id: int) -> A
     Raises:
         DomainError: ``board.not_on_agenda``, or ``board.meeting_begun``: then the § decides.
     """
-    application = application_queries.application(session, application_id)
+    application = application_queries.get_application(session, application_id)
     if application.state is not ApplicationState.ON_AGENDA:
         raise DomainError("board.not_on_agenda")
-    case_id = application_queries.case_id_of(application)
+    case_id = application_queries.get_case_id(application)
     if not agenda_services.take_case_off_agenda(session, actor, case_id):
         raise DomainError("board.meeting_begun")
     return application
 
 
-def brief_paper(session: Session, actor: Actor, application: Application) -> MatterPaper:
+def make_brief_paper(session: Session, actor: Actor, application: Application) -> MatterPaper:
     """Store the brief in Word, and return it as a paper for the meeting."""
-    made = briefs.make_brief(session, actor=actor, application_id=application.id)
-    return MatterPaper("Beredningsunderlag", made.id)
+    brief_file = briefs.make_brief(session, actor=actor, application_id=application.id)
+    return MatterPaper("Beredningsunderlag", brief_file.id)
 
 
-def application_paper(session: Session, application: Application) -> tuple[MatterPaper, ...]:
+def list_application_papers(session: Session, application: Application) -> tuple[MatterPaper, ...]:
     """Return the application as it was last submitted, as papers to the meeting.
 
     Where the attached file is the application, the few typed answers are only its cover.
     """
-    found = []
-    for sent in application_queries.submissions(session, application.id)[:1]:
-        is_cover = sent.form.start is Start.FILE
+    papers = []
+    for submission in application_queries.list_submissions(session, application.id)[:1]:
+        is_cover = submission.form.start is Start.FILE
         title = "Försättsblad till ansökan" if is_cover else "Ansökan"
-        found.append(MatterPaper(f"{title}, {application.name}", sent.file_version_id))
+        papers.append(MatterPaper(f"{title}, {application.name}", submission.file_version_id))
         if is_cover:
-            found += [
-                MatterPaper(f"{one.title}, {application.name}", one.file_version_id)
-                for one in application_queries.files_sent(session, sent)
+            papers += [
+                MatterPaper(f"{attachment.title}, {application.name}", attachment.file_version_id)
+                for attachment in application_queries.list_submitted_attachments(
+                    session, submission
+                )
             ]
-    return tuple(found)
+    return tuple(papers)
 
 
-def background(session: Session, application: Application) -> str:
+def build_default_background(session: Session, application: Application) -> str:
     """Build the initial background text shown above the proposal on the agenda."""
-    answers = application_queries.answers(session, application.id)
-    found = queries.standing(session, application.id)
-    table = comparison(session, application)
+    answers = application_queries.get_answers(session, application.id)
+    latest_round = queries.find_latest_round(session, application.id)
+    table = build_comparison(session, application)
     parts = (
-        ruling_domain.asked(ruling_queries.matter_of(application), application.applied_ore),
-        f"Ansökan innebär följande.\n\n{changes.as_text(table)}"
+        ruling_domain.describe_application(
+            ruling_queries.build_matter(application), application.applied_ore
+        ),
+        f"Ansökan innebär följande.\n\n{changes.format_table_markup(table)}"
         if table
         else answers.get("initiative", {}).get("summary"),
-        found.sentence if found else "",
+        latest_round.sentence if latest_round else "",
     )
     return "\n\n".join(filter(None, parts))
 
 
-def waiting(session: Session) -> tuple[AgendaMatter, ...]:
+def list_waiting_matters(session: Session) -> tuple[AgendaMatter, ...]:
     """List agenda matters for the applications ready for the board, oldest first."""
     return tuple(
         AgendaMatter(
@@ -153,5 +168,5 @@ def waiting(session: Session) -> tuple[AgendaMatter, ...]:
             heading=row.heading,
             lacks="" if row.proposed else "Förslag saknas",
         )
-        for row in queries.ready(session)
+        for row in queries.list_ready_for_board(session)
     )

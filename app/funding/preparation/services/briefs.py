@@ -14,11 +14,11 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.applications.models import Application
-from app.funding.applications.services import note
+from app.funding.applications.services import record_audit
 from app.funding.preparation import documents as preparation_documents
 from app.funding.preparation import queries
 from app.funding.rulings import queries as ruling_queries
-from app.funding.rulings.domain import GRANTING, Ruling, clauses, frame, in_full
+from app.funding.rulings.domain import GRANTING, Ruling, build_clauses, frame, get_full_amounts
 from app.funding.rulings.queries import frame as frame_queries
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -27,52 +27,56 @@ if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
 
-def official_letter(session: Session, application: Application) -> Context:
+def build_official_letter(session: Session, application: Application) -> Context:
     """Build the template data for the office's letter to the board, without storing it.
 
     Raises:
         DomainError: ``application.no_proposal``.
     """
-    row = ruling_queries.proposal(session, application.id)
-    if row is None:
+    proposal = ruling_queries.find_proposal(session, application.id)
+    if proposal is None:
         raise DomainError("application.no_proposal")
-    ruling = ruling_queries.ruling_of(row)
-    years = frame_queries.room(session, application=application, ruling=ruling)
-    return preparation_documents.official_letter_context(session, application, ruling, frame=years)
+    ruling = ruling_queries.read_ruling(proposal)
+    frame_years = frame_queries.load_frame_years(session, application=application, ruling=ruling)
+    return preparation_documents.build_official_letter_context(
+        session, application, ruling, frame=frame_years
+    )
 
 
 _DECIDED = frozenset({ApplicationState.DECIDED, ApplicationState.CLOSED})
 
 
-def brief(session: Session, application: Application) -> Context:
+def build_brief(session: Session, application: Application) -> Context:
     """Build the brief's template data; once decided, return what the board had.
 
     The frame shows what the proposed grant would take, or a grant in full when none is proposed
     (rule FRAME).
     """
     if application.state in _DECIDED:
-        stored = queries.stored_brief(session, application.case_id or 0)
+        stored = queries.find_stored_brief(session, application.case_id or 0)
         if stored is not None and stored.data:
             return stored.data
-    lines = ruling_queries.lines_of(session, application.id)
-    row = ruling_queries.proposal(session, application.id)
-    proposed = ruling_queries.ruling_of(row) if row else None
-    grants = proposed if proposed and proposed.kind in GRANTING else None
-    asked = grants or Ruling(DecisionKind.GRANT, in_full(lines))
-    known = frame_queries.room(session, application=application, ruling=asked)
-    takes = counted = frame_queries.takes(session, application, asked)
+    lines = ruling_queries.list_applied_lines(session, application.id)
+    proposal = ruling_queries.find_proposal(session, application.id)
+    proposed = ruling_queries.read_ruling(proposal) if proposal else None
+    granting_ruling = proposed if proposed and proposed.kind in GRANTING else None
+    assumed_ruling = granting_ruling or Ruling(DecisionKind.GRANT, get_full_amounts(lines))
+    frame_years = frame_queries.load_frame_years(
+        session, application=application, ruling=assumed_ruling
+    )
+    takes = counted = frame_queries.compute_frame_usage(session, application, assumed_ruling)
     if application.state is ApplicationState.ON_AGENDA:
-        counted = takes if grants else {}
+        counted = takes if granting_ruling else {}
     elif application.state not in domain.PENDING:
-        takes = counted = ruling_queries.granted_by_year(session, [application.id])
-    matter = ruling_queries.matter_of(application)
-    return preparation_documents.brief_context(
+        takes = counted = ruling_queries.sum_granted_by_year(session, [application.id])
+    matter = ruling_queries.build_matter(application)
+    return preparation_documents.build_brief_context(
         session,
         application,
-        frame=frame.with_and_without(known, takes=takes, counted=counted)
-        if any(year.frame is not None for year in known)
+        frame=frame.compute_frame_impact(frame_years, takes=takes, counted=counted)
+        if any(year.frame is not None for year in frame_years)
         else (),
-        clauses=clauses(proposed, matter, lines) if proposed else (),
+        clauses=build_clauses(proposed, matter, lines) if proposed else (),
     )
 
 
@@ -85,19 +89,19 @@ def make_brief(session: Session, *, actor: Actor, application_id: int) -> FileVe
     Raises:
         DomainError: ``preparation.no_case`` before the application has a case.
     """
-    application = application_queries.application(session, application_id)
+    application = application_queries.get_application(session, application_id)
     if application.case_id is None:
         raise DomainError("preparation.no_case")
-    context = brief(session, application)
-    earlier = queries.stored_brief(session, application.case_id)
+    context = build_brief(session, application)
+    earlier = queries.find_stored_brief(session, application.case_id)
     if earlier is not None and earlier.data == context:
         return earlier
-    made = files.render_and_store(
+    brief_file = files.render_and_store(
         session,
         kinds.BEREDNINGSUNDERLAG,
         context,
         actor=actor,
-        filename=preparation_documents.brief_filename(application),
+        filename=preparation_documents.build_brief_filename(application),
         after=earlier,
     )
     register.register_record(
@@ -105,7 +109,7 @@ def make_brief(session: Session, *, actor: Actor, application_id: int) -> FileVe
         actor=actor,
         case_id=application.case_id,
         content=f"Beredningsunderlag, {application.name}",
-        file_version_ids=[made.id],
+        file_version_ids=[brief_file.id],
     )
-    note(session, actor, application, "brief", "gjorde beredningsunderlaget till styrelsen")
-    return made
+    record_audit(session, actor, application, "brief", "gjorde beredningsunderlaget till styrelsen")
+    return brief_file

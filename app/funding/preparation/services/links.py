@@ -101,21 +101,21 @@ def resolve_link(session: Session, token: str) -> LinkAccess | None:
     link = queries.find_link(session, hash_token(token))
     if link is None or queries.has_closed_login(session, link.person_id):
         return None
-    round_ = queries.preparation(session, link.preparation_id)
+    round_ = queries.get_round(session, link.preparation_id)
     seats = organisation.list_seats_on(session, body_id=round_.body_id, day=clock.today())
     seat = next((row for row in seats if row.person_id == link.person_id), None)
-    own = queries.own_opinions(session, round_, link.person_id)
-    if seat is None or seat.email.lower() != link.email or not own:
+    own_opinions = queries.list_own_opinions(session, round_, link.person_id)
+    if seat is None or seat.email.lower() != link.email or not own_opinions:
         return None
-    return LinkAccess(LinkHolder(seat.person_id, seat.name), round_, own)
+    return LinkAccess(LinkHolder(seat.person_id, seat.name), round_, own_opinions)
 
 
 def list_files(
     session: Session, round_: Preparation
 ) -> tuple[list[ApplicationFile], list[ApplicationFile]]:
     """Return the attachments that a link opens, and those that need a login (rules O3, GDPR)."""
-    access = application_queries.access(session, round_.application)
-    files = application_queries.counting_files(session, access)
+    access = application_queries.load_access(session, round_.application)
+    files = application_queries.list_effective_attachments(session, access)
     names = {file.file_version.sha256: file.title for file in files}
     findings = screening.list_file_findings(session, names)
     withheld = queries.list_confidential_files(session, names) | {

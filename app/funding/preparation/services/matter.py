@@ -42,13 +42,13 @@ _STAGES = {
 
 
 def find_application_matter(session: Session, case_id: int) -> Matter | None:
-    application = application_queries.application_of_case(session, case_id)
+    application = application_queries.find_application_for_case(session, case_id)
     return ApplicationMatter(session, application) if application else None
 
 
 class ApplicationMatter(Matter):
     def __init__(self, session: Session, application: Application) -> None:
-        super().__init__(session, application_queries.case_id_of(application))
+        super().__init__(session, application_queries.get_case_id(application))
         self.application = application
 
     @property
@@ -57,7 +57,7 @@ class ApplicationMatter(Matter):
 
     @property
     def names(self) -> tuple[str, ...]:
-        matter = queries.matter_of(self.application)
+        matter = queries.build_matter(self.application)
         return matter.applicant, matter.name
 
     @property
@@ -72,8 +72,8 @@ class ApplicationMatter(Matter):
         """Return whether the group has taken its position and the round only needs closing."""
         if self.application.state is not ApplicationState.IN_PREPARATION:
             return False
-        latest = preparation_queries.standing(self.session, self.application.id)
-        return latest is not None and latest.open and latest.position is not None
+        latest_round = preparation_queries.find_latest_round(self.session, self.application.id)
+        return latest_round is not None and latest_round.open and latest_round.position is not None
 
     @property
     def verdict_labels(self) -> Mapping[Verdict, str]:
@@ -81,31 +81,33 @@ class ApplicationMatter(Matter):
 
     @property
     def fields(self) -> tuple[TermField, ...]:
-        lines = queries.lines_of(self.session, self.application.id)
-        return terms.list_fields(queries.matter_of(self.application), lines)
+        lines = queries.list_applied_lines(self.session, self.application.id)
+        return terms.list_fields(queries.build_matter(self.application), lines)
 
     def is_decided_by(self, body_id: int) -> bool:
         return body_id == self.application.delegated_body_id or super().is_decided_by(body_id)
 
-    def _read(self, ruling: MatterRuling) -> Ruling:
-        lines = queries.lines_of(self.session, self.application.id)
+    def _to_application_ruling(self, ruling: MatterRuling) -> Ruling:
+        lines = queries.list_applied_lines(self.session, self.application.id)
         return terms.from_terms(
-            ruling.verdict, ruling.terms, queries.matter_of(self.application), lines
+            ruling.verdict, ruling.terms, queries.build_matter(self.application), lines
         )
 
-    def _word(self, ruling: Ruling) -> MatterRuling:
+    def _to_matter_ruling(self, ruling: Ruling) -> MatterRuling:
         return proposals.to_matter_ruling(self.session, self.application, ruling)
 
     def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling:
-        return self._word(self._read(MatterRuling(verdict, terms)))
+        return self._to_matter_ruling(self._to_application_ruling(MatterRuling(verdict, terms)))
 
     def check_ruling(self, ruling: MatterRuling) -> None:
         """Also refuse amounts for lines that are no longer applied for."""
-        application_ruling = self._read(ruling)
-        if not self._word(application_ruling).has_same_effect(ruling):
+        application_ruling = self._to_application_ruling(ruling)
+        if not self._to_matter_ruling(application_ruling).has_same_effect(ruling):
             raise DomainError("matter.outdated")
         try:
-            checked = proposals.checked(self.session, self.application, application_ruling)
+            checked = proposals.validate_proposed_ruling(
+                self.session, self.application, application_ruling
+            )
         except DomainError as error:
             error.field = None if error.field == "kind" else error.field
             raise
@@ -114,12 +116,13 @@ class ApplicationMatter(Matter):
 
     def summarize(self, ruling: MatterRuling) -> str:
         return terms.summarize(
-            self._read(ruling), queries.lines_of(self.session, self.application.id)
+            self._to_application_ruling(ruling),
+            queries.list_applied_lines(self.session, self.application.id),
         )
 
     def approve_numbers(self, actor: Actor, ruling: MatterRuling, reason: str) -> None:
         place = notifications.get_screening_place(self.application)
-        services.explain(
+        services.approve_false_positives(
             self.session,
             actor=actor,
             place=place,
@@ -129,14 +132,16 @@ class ApplicationMatter(Matter):
         )
 
     def find_ruling_in_effect(self, record_id: int) -> MatterRuling | None:
-        row = queries.latest_in_effect(self.session, self.application.id)
-        if row is None or row.record_id != record_id or row.kind not in OUTCOMES:
+        decision = queries.find_decision_in_effect(self.session, self.application.id)
+        if decision is None or decision.record_id != record_id or decision.kind not in OUTCOMES:
             return None
-        current, *former = self._list_wordings(queries.ruling_of(row))
+        current, *former = self._list_wordings(queries.read_ruling(decision))
         # A rättelse quotes and protects the att-satser, so they must read as the § has them.
-        if former and (effect := queries.effect(self.session, self.application.id)):
-            own = set(former[0].clauses) - set(current.clauses)
-            if own & set(queries.get_clauses(*effect)):
+        if former and (
+            effect := queries.find_decision_with_paragraph(self.session, self.application.id)
+        ):
+            former_only_clauses = set(former[0].clauses) - set(current.clauses)
+            if former_only_clauses & set(queries.get_clauses(*effect)):
                 return former[0]
         return current
 
@@ -146,26 +151,26 @@ class ApplicationMatter(Matter):
 
     def call_up(self, actor: Actor, meeting_id: int) -> None:
         session, application = self.session, self.application
-        brief = agenda.brief_paper(session, actor, application)
+        brief = agenda.make_brief_paper(session, actor, application)
         agenda.put_on_agenda(
             session,
             actor=actor,
             application_id=application.id,
             meeting_id=meeting_id,
-            background=agenda.background(session, application),
-            papers=(brief, *agenda.application_paper(session, application)),
+            background=agenda.build_default_background(session, application),
+            papers=(brief, *agenda.list_application_papers(session, application)),
         )
 
     def on_placed(self, actor: Actor | None, held_on: date) -> None:
         """Move the application onto the agenda; open completions were checked beforehand."""
-        if proposal := queries.proposal(self.session, self.application.id):
+        if proposal := queries.find_proposal(self.session, self.application.id):
             proposal.meeting_on = held_on
         if self._has_group_position():
-            rounds.close(
+            rounds.close_round(
                 self.session, actor=actor, application_id=self.application.id, is_on_agenda=True
             )
         if self.application.state is ApplicationState.READY_FOR_BOARD:
-            services.advance(
+            services.advance_application(
                 self.session,
                 actor,
                 self.application,
@@ -176,26 +181,28 @@ class ApplicationMatter(Matter):
             )
 
     def on_left(self, actor: Actor | None) -> None:
-        if proposal := queries.proposal(self.session, self.application.id):
+        if proposal := queries.find_proposal(self.session, self.application.id):
             proposal.meeting_on = None
-        sentence = "tog ärendet från dagordningen; det är åter klart för styrelsen"
-        services.advance(
-            self.session, actor, self.application, ApplicationEvent.TAKE_OFF_AGENDA, sentence
+        log_text = "tog ärendet från dagordningen; det är åter klart för styrelsen"
+        services.advance_application(
+            self.session, actor, self.application, ApplicationEvent.TAKE_OFF_AGENDA, log_text
         )
 
     def on_signed(self, signed: DecisionRecorded, *, counts: bool) -> None:
         is_pending = counts and self.stage is not MatterStage.DECIDED
-        decisions.keep_paragraph(self.session, self.application, signed, counts=is_pending)
+        decisions.record_paragraph(self.session, self.application, signed, counts=is_pending)
         if is_pending:
             self.on_placed(None, signed.meeting_on)
 
     def on_adopted(
         self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
     ) -> None:
-        paragraph = decisions.keep_paragraph(self.session, self.application, signed, counts=True)
+        paragraph = decisions.record_paragraph(self.session, self.application, signed, counts=True)
         self.on_placed(actor, signed.meeting_on)
-        decisions.apply_ruling(self.session, actor, self.application, self._read(ruling), paragraph)
-        adjusting.follow_decision(self.session, self.case_id)
+        decisions.apply_ruling(
+            self.session, actor, self.application, self._to_application_ruling(ruling), paragraph
+        )
+        adjusting.void_releases_after_decision(self.session, self.case_id)
 
     on_returned = on_adopted
 
@@ -208,26 +215,30 @@ class ApplicationMatter(Matter):
         clauses: Sequence[str],
         cause: str,
     ) -> None:
-        session, application, wanted = self.session, self.application, self._read(ruling)
-        revisions.check_revision(session, application, wanted)
-        paragraph = decisions.keep_paragraph(session, application, signed, counts=False)
+        session, application, new_ruling = (
+            self.session,
+            self.application,
+            self._to_application_ruling(ruling),
+        )
+        revisions.check_revision(session, application, new_ruling)
+        paragraph = decisions.record_paragraph(session, application, signed, counts=False)
         revisions.revise_decision(
-            session, actor, application, wanted, paragraph, clauses=clauses, cause=cause
+            session, actor, application, new_ruling, paragraph, clauses=clauses, cause=cause
         )
 
     def _list_wordings(self, ruling: Ruling) -> list[MatterRuling]:
         """Return the ruling as it is worded now, and as earlier releases did if that differs."""
-        current = self._word(ruling)
+        current = self._to_matter_ruling(ruling)
         former = replace(current, clauses=word_as_release_2(current.clauses, ruling.reasons))
         return [current] if former == current else [current, former]
 
     def list_printed_rulings(self) -> list[MatterRuling]:
-        stated = queries.decision(self.session, self.application.id)
-        return self._list_wordings(queries.ruling_of(stated)) if stated else []
+        stated = queries.find_decision(self.session, self.application.id)
+        return self._list_wordings(queries.read_ruling(stated)) if stated else []
 
     def list_worded_rulings(self) -> list[MatterRuling]:
-        proposal = queries.proposal(self.session, self.application.id)
-        proposed = self._list_wordings(queries.ruling_of(proposal)) if proposal else []
+        proposal = queries.find_proposal(self.session, self.application.id)
+        proposed = self._list_wordings(queries.read_ruling(proposal)) if proposal else []
         return [*self.list_printed_rulings(), *proposed]
 
     def await_ruling(self, signed: DecisionRecorded | None) -> None:
@@ -236,29 +247,32 @@ class ApplicationMatter(Matter):
     def find_awaiting(self) -> DecisionRecorded | None:
         if self.stage is not MatterStage.ON_AGENDA:
             return None
-        kept = queries.waiting_paragraph(self.session, self.application)
-        if kept is None:
+        paragraph = queries.find_paragraph_awaiting_ruling(self.session, self.application)
+        if paragraph is None:
             return None
         body_id = self.application.delegated_body_id or organisation.get_board(self.session).id
         return DecisionRecorded(
             self.case_id,
-            kept.record_id,
-            kept.meeting_on,
+            paragraph.record_id,
+            paragraph.meeting_on,
             body_id,
-            kept.body_name,
-            kept.paragraph_label,
-            tuple(kept.clauses),
+            paragraph.body_name,
+            paragraph.paragraph_label,
+            tuple(paragraph.clauses),
             text_only=True,
         )
 
     def list_effects(self) -> list[Effect]:
-        effect = queries.effect(self.session, self.application.id)
+        effect = queries.find_decision_with_paragraph(self.session, self.application.id)
         if effect is None:
             return []
-        row, paragraph = effect
-        if row.kind not in OUTCOMES and self.stage is MatterStage.ENDED:
+        decision, paragraph = effect
+        if decision.kind not in OUTCOMES and self.stage is MatterStage.ENDED:
             return []
-        ruling, ground = self._word(queries.ruling_of(row)), queries.find_ground(self.session, row)
+        ruling, ground = (
+            self._to_matter_ruling(queries.read_ruling(decision)),
+            queries.find_ground(self.session, decision),
+        )
         return [Effect(paragraph.record_id, ruling, ground, tuple(paragraph.clauses))]
 
     @property

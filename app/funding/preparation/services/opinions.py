@@ -15,8 +15,13 @@ from app.documents.kinds import GRUPPRAPPORT
 from app.funding.applications import domain, notifications, policies
 from app.funding.applications.domain import Access, ApplicationState, OpinionState, Stance
 from app.funding.applications.models import Application, GroupMeeting, Opinion, Preparation
-from app.funding.applications.queries import case_id_of
-from app.funding.applications.services import IN_OPINION, news, note, refuse_personal_numbers
+from app.funding.applications.queries import get_case_id
+from app.funding.applications.services import (
+    IN_OPINION,
+    notify_office,
+    record_audit,
+    require_no_personal_numbers,
+)
 from app.funding.preparation import documents as preparation_documents
 from app.funding.preparation import queries
 from app.funding.preparation.domain import (
@@ -25,8 +30,8 @@ from app.funding.preparation.domain import (
     Ground,
     LinkHolder,
     OpinionEvent,
-    check_stance,
-    sees_opinions,
+    can_see_opinions,
+    validate_stance,
 )
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, is_auditor, is_office
@@ -39,7 +44,7 @@ if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
 
-def going_on(preparation: Preparation | None) -> Preparation:
+def require_open_round(preparation: Preparation | None) -> Preparation:
     """Return the round if it is open and its application is in preparation.
 
     Raises:
@@ -54,7 +59,7 @@ def going_on(preparation: Preparation | None) -> Preparation:
     return preparation
 
 
-def group(session: Session, body_id: int) -> Body:
+def get_preparatory_group(session: Session, body_id: int) -> Body:
     """Return a preparatory group; raises DomainError on ``body_id`` for any other body."""
     body = organisation.get_body(session, body_id)
     if body.kind is not BodyKind.PREPARATORY:
@@ -83,26 +88,33 @@ def save_opinion(
         DomainError: ``opinion.not_yours``, ``opinion.locked``, ``preparation.none_open``; on
             ``ore`` or ``text`` when the value could never be sent.
     """
-    found, application = _writable(session, actor, opinion_id)
+    opinion, application = _get_writable_opinion(session, actor, opinion_id)
     text, amount = text.strip(), None
     if stance is Stance.GRANT_IN_PART and ore is not None:  # refused if it could never be sent
-        amount = check_stance(stance, ore, "-", application.applied_ore)
-    refuse_personal_numbers(
+        amount = validate_stance(stance, ore, "-", application.applied_ore)
+    require_no_personal_numbers(
         session, notifications.get_screening_place(application), IN_OPINION, text=text
     )
-    kept = Ground(ground) if ground else ""
-    values = {"stance": stance, "ore": amount, "text": text, "ground": kept}
+    stored_ground = Ground(ground) if ground else ""
+    values = {"stance": stance, "ore": amount, "text": text, "ground": stored_ground}
     texts = [
-        ("stance", "Ställningstagande", _word(stance, kept), _word(found.stance, found.ground)),
-        ("ore", "Belopp", shown(amount), shown(found.ore)),
-        ("text", "Skäl", text, found.text),
+        (
+            "stance",
+            "Ställningstagande",
+            _format_stance_or_recusal(stance, stored_ground),
+            _format_stance_or_recusal(opinion.stance, opinion.ground),
+        ),
+        ("ore", "Belopp", format_conflict_value(amount), format_conflict_value(opinion.ore)),
+        ("text", "Skäl", text, opinion.text),
     ]
-    if editing.save(session, found, values, version=version, texts=texts):
-        user, sentence = _attribute(actor, f"skrev på yttrandet från {found.organisation}")
-        audit_log.record(
-            session, actor=user, action="opinion.save", subject=found, sentence=sentence
+    if editing.save(session, opinion, values, version=version, texts=texts):
+        user, log_text = _attribute_log_entry(
+            actor, f"skrev på yttrandet från {opinion.organisation}"
         )
-    return found
+        audit_log.record(
+            session, actor=user, action="opinion.save", subject=opinion, sentence=log_text
+        )
+    return opinion
 
 
 def send_opinion(
@@ -114,21 +126,21 @@ def send_opinion(
         DomainError: ``opinion.changed``; as :func:`save_opinion`, and on ``stance``, ``ore`` or
             ``text`` when something is missing.
     """
-    found, application = _writable(session, actor, opinion_id)
-    _ensure_as_read(found, version)
-    found.ore = check_whole(found, application)
-    found.ground = ""
-    _give(session, actor, found, application, OpinionEvent.SEND)
-    return found
+    opinion, application = _get_writable_opinion(session, actor, opinion_id)
+    _require_unchanged(opinion, version)
+    opinion.ore = validate_complete_opinion(opinion, application)
+    opinion.ground = ""
+    _lock_opinion(session, actor, opinion, application, OpinionEvent.SEND)
+    return opinion
 
 
-def check_whole(found: Opinion, application: Application) -> int | None:
+def validate_complete_opinion(opinion: Opinion, application: Application) -> int | None:
     """Validate that an opinion can be sent, and return its amount.
 
     Raises:
         DomainError: on ``stance``, ``ore`` or ``text`` when something is missing.
     """
-    return check_stance(found.stance, found.ore, found.text, application.applied_ore)
+    return validate_stance(opinion.stance, opinion.ore, opinion.text, application.applied_ore)
 
 
 def recuse(
@@ -146,99 +158,115 @@ def recuse(
         DomainError: ``opinion.changed``, ``opinion.ground_missing`` on ``ground``; else as
             :func:`save_opinion`.
     """
-    found, application = _writable(session, actor, opinion_id)
-    _ensure_as_read(found, version)
+    opinion, application = _get_writable_opinion(session, actor, opinion_id)
+    _require_unchanged(opinion, version)
     if ground is None:
         raise DomainError("opinion.ground_missing", field="ground")
-    refuse_personal_numbers(
+    require_no_personal_numbers(
         session, notifications.get_screening_place(application), IN_OPINION, text=text
     )
-    found.stance, found.ore = None, None
-    found.ground, found.text = Ground(ground), text.strip()
-    _give(session, actor, found, application, OpinionEvent.RECUSE)
-    return found
+    opinion.stance, opinion.ore = None, None
+    opinion.ground, opinion.text = Ground(ground), text.strip()
+    _lock_opinion(session, actor, opinion, application, OpinionEvent.RECUSE)
+    return opinion
 
 
-def may_see(session: Session, *, actor: Actor, access: Access, round_: Preparation) -> bool:
+def can_see_round_opinions(
+    session: Session, *, actor: Actor, access: Access, round_: Preparation
+) -> bool:
     """Return whether a person may see the organisations' opinions in a round (rule PREP).
 
     A person who represents an organisation in the group must wait until it has answered, whatever
     other roles they have; the office and the auditor give no opinion.
     """
-    mine = _members(session, actor, round_.body_id)
+    own_member_ids = _get_represented_member_ids(session, actor, round_.body_id)
     # Nobody is kept waiting for opinions that will never be written.
-    counted = round_.opinions if round_.open and not round_.meeting_only else round_.listed_opinions
-    return sees_opinions(
+    relevant_opinions = (
+        round_.opinions if round_.open and not round_.meeting_only else round_.listed_opinions
+    )
+    return can_see_opinions(
         unbound=is_office(actor, None) or is_auditor(actor, None),
-        own=[one.state for one in counted if one.member_organisation_id in mine],
-        others_open=any(one.state is OpinionState.OPEN for one in counted)
+        own=[
+            opinion.state
+            for opinion in relevant_opinions
+            if opinion.member_organisation_id in own_member_ids
+        ],
+        others_open=any(opinion.state is OpinionState.OPEN for opinion in relevant_opinions)
         and not actor.may(policies.READ_AS_BOARD, access),
         decided=access.state in domain.SETTLED,
     )
 
 
-def _members(session: Session, actor: Actor | LinkHolder, body_id: int) -> frozenset[int]:
+def _get_represented_member_ids(
+    session: Session, actor: Actor | LinkHolder, body_id: int
+) -> frozenset[int]:
     """Return the organisations that a person speaks for in a group today."""
-    return queries.spoken_for(session, actor.person_id, clock.today()).get(body_id, frozenset())
+    return queries.map_represented_members(session, actor.person_id, clock.today()).get(
+        body_id, frozenset()
+    )
 
 
-def _writable(
+def _get_writable_opinion(
     session: Session, actor: Actor | LinkHolder, opinion_id: int
 ) -> tuple[Opinion, Application]:
-    found = queries.opinion(session, opinion_id)
-    preparation = queries.preparation(session, found.preparation_id)
-    if found.member_organisation_id not in _members(session, actor, preparation.body_id):
+    opinion = queries.get_opinion(session, opinion_id)
+    preparation = queries.get_round(session, opinion.preparation_id)
+    if opinion.member_organisation_id not in _get_represented_member_ids(
+        session, actor, preparation.body_id
+    ):
         raise DomainError("opinion.not_yours")
-    if found.state is not OpinionState.OPEN:
+    if opinion.state is not OpinionState.OPEN:
         raise DomainError("opinion.locked")
-    return found, going_on(preparation).application
+    return opinion, require_open_round(preparation).application
 
 
-def _attribute(actor: Actor | LinkHolder, sentence: str) -> tuple[Actor | None, str]:
+def _attribute_log_entry(actor: Actor | LinkHolder, log_text: str) -> tuple[Actor | None, str]:
     """Return the audit log's actor and text; a link holder is not a logged-in user."""
     if isinstance(actor, LinkHolder):
-        return None, f"registrerade att {actor.name} {sentence} via sin personliga länk"
-    return actor, sentence
+        return None, f"registrerade att {actor.name} {log_text} via sin personliga länk"
+    return actor, log_text
 
 
-def _word(stance: Stance | None, ground: str) -> str:
-    return RECUSED_WORD if ground else shown(stance)
+def _format_stance_or_recusal(stance: Stance | None, ground: str) -> str:
+    return RECUSED_WORD if ground else format_conflict_value(stance)
 
 
-def shown(value: Stance | int | str | None) -> str:
+def format_conflict_value(value: Stance | int | str | None) -> str:
     """Format a stance, an amount or a text for the edit conflict page."""
     if isinstance(value, Stance):
         return domain.STANCE_WORDS[value]
     return format_kronor(value, unit=False) if isinstance(value, int) else value or ""
 
 
-def _ensure_as_read(found: Opinion, version: int) -> None:
+def _require_unchanged(opinion: Opinion, version: int) -> None:
     """Refuse to lock an opinion that is not the one that the sender has seen."""
-    if found.version_id != version:
+    if opinion.version_id != version:
         raise DomainError("opinion.changed")
 
 
-def _give(
+def _lock_opinion(
     session: Session,
     actor: Actor | LinkHolder,
-    found: Opinion,
+    opinion: Opinion,
     application: Application,
     event: OpinionEvent,
 ) -> None:
     """Lock an opinion or recusal and notify the office; the log omits its content."""
-    found.given_by_id, found.given_by = actor.person_id, actor.name
-    found.sent_at = clock.now()
-    member = found.organisation
-    sent = event is OpinionEvent.SEND
-    sentence = f"lämnade yttrandet från {member}" if sent else f"anmälde jäv för {member}"
-    user, sentence = _attribute(actor, sentence)
-    audit_log.Transitioner(OPINION_MACHINE)(session, user, found, event, sentence)
-    note(session, user, application, f"opinion_{event}", sentence, member=member)
-    what = "Yttrande" if sent else "Anmälan om jäv"
-    news(session, user, application, f"{what} från {member}: {application.name}", "/beredning")
+    opinion.given_by_id, opinion.given_by = actor.person_id, actor.name
+    opinion.sent_at = clock.now()
+    member = opinion.organisation
+    is_opinion = event is OpinionEvent.SEND
+    log_text = f"lämnade yttrandet från {member}" if is_opinion else f"anmälde jäv för {member}"
+    user, log_text = _attribute_log_entry(actor, log_text)
+    audit_log.Transitioner(OPINION_MACHINE)(session, user, opinion, event, log_text)
+    record_audit(session, user, application, f"opinion_{event}", log_text, member=member)
+    subject = "Yttrande" if is_opinion else "Anmälan om jäv"
+    notify_office(
+        session, user, application, f"{subject} från {member}: {application.name}", "/beredning"
+    )
 
 
-_note = audit_log.Recorder("group_meeting")
+_record_audit = audit_log.Recorder("group_meeting")
 
 
 _LABELS = {
@@ -249,36 +277,44 @@ _LABELS = {
 }
 
 
-def notes_place(meeting_id: int) -> str:
+def get_meeting_notes_place(meeting_id: int) -> str:
     """Return the screening key for personnummer in a group meeting's notes."""
     return f"{GroupMeeting.__tablename__}:{meeting_id}"
 
 
-def meeting_of_day(
+def get_or_create_meeting(
     session: Session, *, actor: Actor, body: Body, day: date | None
 ) -> GroupMeeting | None:
     """Return the group's meeting on a date, creating it if needed; None without a date."""
     if day is None:
         return None
-    found = queries.group_meeting_of(session, body_id=body.id, held_on=day)
-    return found or create_meeting(session, actor=actor, body_id=body.id, held_on=day)
+    meeting = queries.find_group_meeting_on(session, body_id=body.id, held_on=day)
+    return meeting or create_meeting(session, actor=actor, body_id=body.id, held_on=day)
 
 
-def move_matter(session: Session, actor: Actor, found: Preparation, day: date | None) -> None:
+def move_round_to_day(
+    session: Session, actor: Actor, round_: Preparation, day: date | None
+) -> None:
     """Move a round to the group's meeting on a date; a meeting only for it moves along."""
-    old = found.meeting
+    old_meeting = round_.meeting
     if (
-        old
+        old_meeting
         and day
-        and old.held_on > clock.today()
-        and not (old.place or old.present or old.other_points)
-        and queries.treated(session, old.id) == (found,)
-        and not queries.group_meeting_of(session, body_id=old.body_id, held_on=day)
+        and old_meeting.held_on > clock.today()
+        and not (old_meeting.place or old_meeting.present or old_meeting.other_points)
+        and queries.list_meeting_rounds(session, old_meeting.id) == (round_,)
+        and not queries.find_group_meeting_on(session, body_id=old_meeting.body_id, held_on=day)
     ):
-        _note(session, actor, old, "save", f"flyttade mötet från {old.held_on} till {day}")
-        old.held_on = day
+        _record_audit(
+            session,
+            actor,
+            old_meeting,
+            "save",
+            f"flyttade mötet från {old_meeting.held_on} till {day}",
+        )
+        old_meeting.held_on = day
     else:
-        found.meeting = meeting_of_day(session, actor=actor, body=found.body, day=day)
+        round_.meeting = get_or_create_meeting(session, actor=actor, body=round_.body, day=day)
 
 
 def create_meeting(
@@ -289,17 +325,17 @@ def create_meeting(
     Raises:
         DomainError: on ``body_id`` or ``held_on``.
     """
-    body = group(session, body_id)
-    _refuse_taken(session, body, held_on)
-    made = GroupMeeting(body=body, held_on=held_on, place=place.strip())
-    session.add(made)
-    sentence = f"skapade mötet i {body.name} den {held_on.isoformat()}"
-    _note(session, actor, made, "create", sentence)
-    return made
+    body = get_preparatory_group(session, body_id)
+    _require_free_day(session, body, held_on)
+    meeting = GroupMeeting(body=body, held_on=held_on, place=place.strip())
+    session.add(meeting)
+    log_text = f"skapade mötet i {body.name} den {held_on.isoformat()}"
+    _record_audit(session, actor, meeting, "create", log_text)
+    return meeting
 
 
-def _refuse_taken(session: Session, body: Body, held_on: date) -> None:
-    if queries.group_meeting_of(session, body_id=body.id, held_on=held_on) is not None:
+def _require_free_day(session: Session, body: Body, held_on: date) -> None:
+    if queries.find_group_meeting_on(session, body_id=body.id, held_on=held_on) is not None:
         day = held_on.isoformat()
         raise DomainError("group.day_taken", field="held_on", body=body.name, day=day)
 
@@ -322,18 +358,20 @@ def save_meeting(
         EditConflict: when somebody else saved first; carries both texts.
         DomainError: on ``held_on`` or ``other_points``.
     """
-    found = queries.group_meeting(session, meeting_id)
-    refuse_personal_numbers(session, notes_place(meeting_id), IN_OPINION, other_points=other_points)
-    if held_on != found.held_on:
-        _refuse_taken(session, found.body, held_on)
+    meeting = queries.get_group_meeting(session, meeting_id)
+    require_no_personal_numbers(
+        session, get_meeting_notes_place(meeting_id), IN_OPINION, other_points=other_points
+    )
+    if held_on != meeting.held_on:
+        _require_free_day(session, meeting.body, held_on)
     texts = (place, present, absent, other_points)
-    mine = dict(zip(_LABELS, map(str.strip, texts), strict=True))
-    values = {"held_on": held_on, **mine}
-    earlier = editing.save(session, found, values, version=version, labels=_LABELS)
+    text_values = dict(zip(_LABELS, map(str.strip, texts), strict=True))
+    values = {"held_on": held_on, **text_values}
+    earlier = editing.save(session, meeting, values, version=version, labels=_LABELS)
     if earlier is not None:
-        sentence = "skrev i anteckningarna från gruppens möte"
-        _note(session, actor, found, "save", sentence, **earlier)
-    return found
+        log_text = "skrev i anteckningarna från gruppens möte"
+        _record_audit(session, actor, meeting, "save", log_text, **earlier)
+    return meeting
 
 
 def add_matter(
@@ -344,13 +382,13 @@ def add_matter(
     Raises:
         DomainError: ``group.matter_elsewhere``, ``preparation.none_open``.
     """
-    meeting = queries.group_meeting(session, meeting_id)
-    found = going_on(queries.preparation(session, preparation_id))
-    if found.body_id != meeting.body_id:
+    meeting = queries.get_group_meeting(session, meeting_id)
+    round_ = require_open_round(queries.get_round(session, preparation_id))
+    if round_.body_id != meeting.body_id:
         raise DomainError("group.matter_elsewhere")
-    found.meeting = meeting
-    _note(session, actor, meeting, "add", f"tog upp ärendet {found.application.name}")
-    return found
+    round_.meeting = meeting
+    _record_audit(session, actor, meeting, "add", f"tog upp ärendet {round_.application.name}")
+    return round_
 
 
 def remove_matter(
@@ -361,20 +399,20 @@ def remove_matter(
     Raises:
         DomainError: ``group.matter_elsewhere``, ``preparation.none_open``.
     """
-    meeting = queries.group_meeting(session, meeting_id)
-    found = going_on(queries.preparation(session, preparation_id))
-    if found.meeting_id != meeting.id:
+    meeting = queries.get_group_meeting(session, meeting_id)
+    round_ = require_open_round(queries.get_round(session, preparation_id))
+    if round_.meeting_id != meeting.id:
         raise DomainError("group.matter_elsewhere")
-    found.meeting = None
-    _note(session, actor, meeting, "remove", f"tog bort ärendet {found.application.name}")
-    return found
+    round_.meeting = None
+    _record_audit(session, actor, meeting, "remove", f"tog bort ärendet {round_.application.name}")
+    return round_
 
 
 def leave_meeting(preparation: Preparation) -> None:
     """Remove a round that ends undiscussed from the group's upcoming meeting."""
     meeting = preparation.meeting
-    treated = preparation.notes or preparation.position
-    if meeting is not None and meeting.held_on >= clock.today() and not treated:
+    was_discussed = preparation.notes or preparation.position
+    if meeting is not None and meeting.held_on >= clock.today() and not was_discussed:
         preparation.meeting = None
 
 
@@ -387,21 +425,21 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
     Raises:
         DomainError: ``group.nobody_present``, ``group.in_future``.
     """
-    meeting = queries.group_meeting(session, meeting_id)
+    meeting = queries.get_group_meeting(session, meeting_id)
     if meeting.held_on > clock.today():
         raise DomainError("group.in_future", day=meeting.held_on.isoformat())
     if not meeting.present:
         raise DomainError("group.nobody_present")
-    context = preparation_documents.report_context(session, meeting)
+    context = preparation_documents.build_group_report_context(session, meeting)
     version = meeting.file_version = files.render_and_store(
         session,
         GRUPPRAPPORT,
         context,
         actor=actor,
-        filename=preparation_documents.report_filename(meeting),
+        filename=preparation_documents.build_report_filename(meeting),
         after=meeting.file_version,
     )
-    for case_id in _cases(session, actor, meeting, version):
+    for case_id in _get_or_open_report_cases(session, actor, meeting, version):
         register.register_record(
             session,
             actor=actor,
@@ -412,16 +450,19 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
             is_public=True,
             file_version_ids=[version.id],
         )
-    _note(session, actor, meeting, "report", "gjorde rapporten från gruppens möte")
+    _record_audit(session, actor, meeting, "report", "gjorde rapporten från gruppens möte")
     return version
 
 
-def _cases(
+def _get_or_open_report_cases(
     session: Session, actor: Actor, meeting: GroupMeeting, version: FileVersion
 ) -> list[int]:
-    found = {case_id_of(one.application) for one in queries.treated(session, meeting.id)}
-    found.update(queries.cases_with(session, version.document_id))
-    if not found:
+    case_ids = {
+        get_case_id(round_.application)
+        for round_ in queries.list_meeting_rounds(session, meeting.id)
+    }
+    case_ids.update(queries.list_case_ids_with_document(session, version.document_id))
+    if not case_ids:
         heading = f"Möte i {meeting.body.name} {meeting.held_on.isoformat()}"
-        found = {register.open_case(session, actor=actor, heading=heading).id}
-    return sorted(found)
+        case_ids = {register.open_case(session, actor=actor, heading=heading).id}
+    return sorted(case_ids)

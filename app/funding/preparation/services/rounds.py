@@ -15,13 +15,18 @@ from app.funding.applications import domain as application_domain
 from app.funding.applications import notifications, queries
 from app.funding.applications.models import Application, Opinion, Preparation
 from app.funding.applications.notifications import Recipient, get_screening_place
-from app.funding.applications.services import IN_OPINION, advance, note, refuse_personal_numbers
+from app.funding.applications.services import (
+    IN_OPINION,
+    advance_application,
+    record_audit,
+    require_no_personal_numbers,
+)
 from app.funding.preparation import domain
 from app.funding.preparation import queries as rows
-from app.funding.preparation.domain import Sitting
+from app.funding.preparation.domain import SeatHolder
 from app.funding.preparation.services import links, opinions
-from app.funding.rulings.domain import asked
-from app.funding.rulings.queries import matter_of
+from app.funding.rulings.domain import describe_application
+from app.funding.rulings.queries import build_matter
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -35,7 +40,7 @@ if TYPE_CHECKING:
 def request_opinions(session: Session, round_: Preparation) -> int:
     """E-mail a personal link to each member who has not answered; return how many."""
     application = round_.application
-    summary = asked(matter_of(application), application.applied_ore)
+    summary = describe_application(build_matter(application), application.applied_ore)
     is_extension = application.kind is application_domain.ApplicationKind.EXTENSION
     email = render_email(
         "funding/preparation/email/opinion_request.txt",
@@ -57,20 +62,24 @@ def request_opinions(session: Session, round_: Preparation) -> int:
     )
 
 
-def request_again(session: Session, *, actor: Actor, application_id: int) -> int:
+def resend_opinion_request(session: Session, *, actor: Actor, application_id: int) -> int:
     """Send the request again, for instance after an address was corrected; return to how many.
 
     Raises:
         DomainError: ``preparation.none_open``, ``preparation.nobody_to_ask``.
     """
-    round_ = opinions.going_on(rows.open_preparation(session, application_id))
+    round_ = opinions.require_open_round(rows.find_open_round_for_update(session, application_id))
     if round_.meeting_only or not (count := request_opinions(session, round_)):
         raise DomainError("preparation.nobody_to_ask")
-    note(session, actor, round_.application, "request_again", "skickade begäran om yttrande igen")
+    record_audit(
+        session, actor, round_.application, "request_again", "skickade begäran om yttrande igen"
+    )
     return count
 
 
-def call_off(session: Session, *, application: Application, preparation: Preparation) -> None:
+def notify_group_of_withdrawal(
+    session: Session, *, application: Application, preparation: Preparation
+) -> None:
     """E-mail the group's members that the application has been withdrawn."""
     if preparation.meeting_only:
         return
@@ -80,17 +89,17 @@ def call_off(session: Session, *, application: Application, preparation: Prepara
         prefix=domain.TO_GROUP_NO_MORE,
     )
     notifications.queue_emails(
-        session, application, email, to=_people(session, preparation.body_id)
+        session, application, email, to=_list_group_recipients(session, preparation.body_id)
     )
 
 
-def _people(session: Session, body_id: int) -> list[Recipient]:
+def _list_group_recipients(session: Session, body_id: int) -> list[Recipient]:
     """Return everybody who speaks for a member in the group."""
     seats = organisation.list_seats_on(session, body_id=body_id, day=clock.today())
     return [Recipient(seat.name, seat.email) for seat in seats if seat.member_organisation_id]
 
 
-def assign(
+def assign_to_group(
     session: Session,
     *,
     actor: Actor,
@@ -112,32 +121,32 @@ def assign(
         DomainError: on ``body_id`` or ``due_on``; ``transition.not_allowed`` or
             ``transition.blocked`` when the application cannot be prepared now.
     """
-    application = queries.application(session, application_id)
-    body = opinions.group(session, body_id)
-    members = rows.seated_members(session, body_id=body.id, day=clock.today())
+    application = queries.get_application(session, application_id)
+    body = opinions.get_preparatory_group(session, body_id)
+    members = rows.list_seated_members(session, body_id=body.id, day=clock.today())
     if not members and not meeting_only:
         raise DomainError("preparation.nobody_seated", field="body_id", body=body.name)
-    domain.check_due(due_on, meets_on, today=clock.today(), meeting_only=meeting_only)
-    _begin(session, actor, application, body)
-    last = rows.last_preparation(session, application.id)
-    made = Preparation(
+    domain.validate_due_date(due_on, meets_on, today=clock.today(), meeting_only=meeting_only)
+    _enter_preparation(session, actor, application, body)
+    last_round = rows.find_latest_round_for_update(session, application.id)
+    round_ = Preparation(
         application_id=application.id,
-        number=last.number + 1 if last else 1,
+        number=last_round.number + 1 if last_round else 1,
         body_id=body.id,
-        meeting=opinions.meeting_of_day(session, actor=actor, body=body, day=meets_on),
+        meeting=opinions.get_or_create_meeting(session, actor=actor, body=body, day=meets_on),
         due_on=due_on,
         meeting_only=meeting_only,
         assigned_at=clock.now(),
         opinions=[
-            Opinion(member_organisation_id=member.id, position=place)
-            for place, member in enumerate(members, start=1)
+            Opinion(member_organisation_id=member.id, position=position)
+            for position, member in enumerate(members, start=1)
         ],
     )
-    session.add(made)
+    session.add(round_)
     session.flush()
     if notify and not meeting_only:
-        request_opinions(session, made)
-    return made
+        request_opinions(session, round_)
+    return round_
 
 
 def assign_to_meeting(
@@ -148,11 +157,11 @@ def assign_to_meeting(
     Raises:
         DomainError: ``transition.not_allowed`` when a group already has it; as :func:`assign`.
     """
-    meeting = rows.group_meeting(session, meeting_id)
-    state = queries.application(session, application_id).state
+    meeting = rows.get_group_meeting(session, meeting_id)
+    state = queries.get_application(session, application_id).state
     if state is not application_domain.ApplicationState.REGISTERED:
         raise DomainError("transition.not_allowed")
-    return assign(
+    return assign_to_group(
         session,
         actor=actor,
         application_id=application_id,
@@ -162,21 +171,25 @@ def assign_to_meeting(
     )
 
 
-def _begin(session: Session, actor: Actor, application: Application, body: Body) -> None:
+def _enter_preparation(
+    session: Session, actor: Actor, application: Application, body: Body
+) -> None:
     """Move the application into preparation, or close its open round if it is there."""
-    sentence = f"gav ansökan till {body.name} för beredning"
+    log_text = f"gav ansökan till {body.name} för beredning"
     if application.state is not application_domain.ApplicationState.IN_PREPARATION:
-        advance(session, actor, application, application_domain.ApplicationEvent.PREPARE, sentence)
+        advance_application(
+            session, actor, application, application_domain.ApplicationEvent.PREPARE, log_text
+        )
         return
-    earlier = rows.open_preparation(session, application.id)
-    if earlier is not None:
-        earlier.closed_at = clock.now()
-        links.revoke_links(session, earlier)
-        opinions.leave_meeting(earlier)
-    note(session, actor, application, "reassign", f"{sentence} i stället")
+    earlier_round = rows.find_open_round_for_update(session, application.id)
+    if earlier_round is not None:
+        earlier_round.closed_at = clock.now()
+        links.revoke_links(session, earlier_round)
+        opinions.leave_meeting(earlier_round)
+    record_audit(session, actor, application, "reassign", f"{log_text} i stället")
 
 
-def reschedule(
+def reschedule_round(
     session: Session,
     *,
     actor: Actor,
@@ -189,13 +202,21 @@ def reschedule(
     Raises:
         DomainError: on ``due_on``; ``preparation.none_open``.
     """
-    found = opinions.going_on(rows.open_preparation(session, application_id))
-    domain.check_due(due_on, meets_on, today=clock.today(), meeting_only=found.meeting_only)
-    opinions.move_matter(session, actor, found, meets_on)
-    found.due_on = due_on
-    when = f"senast den {due_on.isoformat()}" if due_on else "utan sista dag"
-    note(session, actor, found.application, "reschedule", f"ändrade tiden för yttrandena: {when}")
-    return found
+    round_ = opinions.require_open_round(rows.find_open_round_for_update(session, application_id))
+    domain.validate_due_date(
+        due_on, meets_on, today=clock.today(), meeting_only=round_.meeting_only
+    )
+    opinions.move_round_to_day(session, actor, round_, meets_on)
+    round_.due_on = due_on
+    due_text = f"senast den {due_on.isoformat()}" if due_on else "utan sista dag"
+    record_audit(
+        session,
+        actor,
+        round_.application,
+        "reschedule",
+        f"ändrade tiden för yttrandena: {due_text}",
+    )
+    return round_
 
 
 _LABELS = {
@@ -225,28 +246,37 @@ def set_position(
         EditConflict: when somebody else saved first; carries both texts.
         DomainError: on ``ore``, ``text`` or ``notes``; ``preparation.none_open``.
     """
-    found = opinions.going_on(rows.open_preparation(session, application_id))
+    round_ = opinions.require_open_round(rows.find_open_round_for_update(session, application_id))
     text, notes = text.strip(), notes.strip()
-    place = get_screening_place(found.application)
-    refuse_personal_numbers(session, place, IN_OPINION, text=text, notes=notes)
-    ore = domain.check_stance(stance, ore, text, found.application.applied_ore) if stance else None
+    place = get_screening_place(round_.application)
+    require_no_personal_numbers(session, place, IN_OPINION, text=text, notes=notes)
+    ore = (
+        domain.validate_stance(stance, ore, text, round_.application.applied_ore)
+        if stance
+        else None
+    )
     values = {"position": stance, "position_ore": ore, "position_text": text, "notes": notes}
     texts = [
-        (name, label, opinions.shown(ours), opinions.shown(getattr(found, column)))
-        for (name, label), (column, ours) in zip(_LABELS.items(), values.items(), strict=True)
+        (
+            name,
+            label,
+            opinions.format_conflict_value(new_value),
+            opinions.format_conflict_value(getattr(round_, column)),
+        )
+        for (name, label), (column, new_value) in zip(_LABELS.items(), values.items(), strict=True)
     ]
-    if not (earlier := editing.save(session, found, values, version=version, texts=texts)):
-        return found
+    if not (earlier := editing.save(session, round_, values, version=version, texts=texts)):
+        return round_
     if "position" in earlier["before"]:
-        found.position_at = clock.now() if stance else None
-    sentence = f"registrerade ställningstagandet från {found.body.name}"
+        round_.position_at = clock.now() if stance else None
+    log_text = f"registrerade ställningstagandet från {round_.body.name}"
     audit_log.record(
-        session, actor=actor, action="preparation.position", subject=found, sentence=sentence
+        session, actor=actor, action="preparation.position", subject=round_, sentence=log_text
     )
-    return found
+    return round_
 
 
-def close(
+def close_round(
     session: Session, *, actor: Actor | None, application_id: int, is_on_agenda: bool = False
 ) -> Application:
     """End the preparation: the application is ready for the board.
@@ -255,8 +285,8 @@ def close(
         DomainError: ``preparation.none_open``; ``transition.blocked`` without the group's
             position, or while a completion is waited for, unless the case ``is_on_agenda`` already.
     """
-    round_ = opinions.going_on(rows.open_preparation(session, application_id))
-    advance(
+    round_ = opinions.require_open_round(rows.find_open_round_for_update(session, application_id))
+    advance_application(
         session,
         actor,
         round_.application,
@@ -264,14 +294,16 @@ def close(
         f"avslutade beredningen i {round_.group}",
         opinions_open=round_.position is None,
         completion_open=not is_on_agenda
-        and queries.open_request(session, application_id) is not None,
+        and queries.find_open_completion_request(session, application_id) is not None,
     )
     round_.closed_at = clock.now()
     links.revoke_links(session, round_)
     return round_.application
 
 
-def go_without(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:
+def skip_preparation(
+    session: Session, *, actor: Actor, application_id: int, reason: str
+) -> Application:
     """Send a registered application on to the board without preparation, for a reason.
 
     Raises:
@@ -280,68 +312,81 @@ def go_without(session: Session, *, actor: Actor, application_id: int, reason: s
     reason = reason.strip()
     if not reason:
         raise DomainError("preparation.reason_missing", field="reason")
-    application = queries.application(session, application_id)
-    refuse_personal_numbers(session, get_screening_place(application), IN_OPINION, reason=reason)
+    application = queries.get_application(session, application_id)
+    require_no_personal_numbers(
+        session, get_screening_place(application), IN_OPINION, reason=reason
+    )
     if application.state is not application_domain.ApplicationState.REGISTERED:
         raise DomainError("transition.not_allowed")
-    sentence = f"lämnade ansökan till styrelsen utan beredning: {reason}"
-    advance(
+    log_text = f"lämnade ansökan till styrelsen utan beredning: {reason}"
+    advance_application(
         session,
         actor,
         application,
         application_domain.ApplicationEvent.MAKE_READY,
-        sentence,
+        log_text,
         reason=reason,
     )
     return application
 
 
-def take_back(session: Session, *, actor: Actor, application_id: int) -> Application:
+def reopen_preparation(session: Session, *, actor: Actor, application_id: int) -> Application:
     """Return an application that is ready for the board to its group's last round.
 
     Raises:
         DomainError: ``transition.not_allowed``.
     """
-    application = queries.application(session, application_id)
-    sentence = "återupptog beredningen av ansökan"
-    advance(session, actor, application, application_domain.ApplicationEvent.TAKE_BACK, sentence)
-    last = rows.last_preparation(session, application_id)
-    if last is not None:
-        last.closed_at = None
+    application = queries.get_application(session, application_id)
+    log_text = "återupptog beredningen av ansökan"
+    advance_application(
+        session, actor, application, application_domain.ApplicationEvent.TAKE_BACK, log_text
+    )
+    last_round = rows.find_latest_round_for_update(session, application_id)
+    if last_round is not None:
+        last_round.closed_at = None
     return application
 
 
-def board_hints(session: Session, case_id: int) -> tuple[RecusalHint, ...]:
+def list_board_recusal_hints(session: Session, case_id: int) -> tuple[RecusalHint, ...]:
     """List the board members who may be recused in an application (rule K12, rule K13)."""
-    application = queries.application_of_case(session, case_id)
+    application = queries.find_application_for_case(session, case_id)
     if application is None:
         return ()
-    about = domain.involved(queries.answers(session, application.id))
-    writing = queries.writers(session, application.id)
+    parties = domain.extract_involved_parties(queries.get_answers(session, application.id))
+    writer_ids = queries.get_collaborator_ids(session, application.id)
     board = organisation.get_board(session)
     seats = organisation.list_seats_on(session, body_id=board.id, day=clock.today())
-    employers = rows.employers(session, [seat.person_id for seat in seats])
-    found = []
+    employers = rows.map_employers(session, [seat.person_id for seat in seats])
+    hints = []
     for seat in seats:
         members = (seat.member_organisation,) if seat.member_organisation else ()
-        sitting = Sitting(seat.name, seat.email, employers.get(seat.person_id, ""), members)
-        words = (*_written_by(seat.person_id, writing), *domain.reasons(sitting, about))
-        if words:
-            found.append(RecusalHint(seat.person_id, seat.name, "; ".join(words)))
-    return tuple(found)
+        seat_holder = SeatHolder(seat.name, seat.email, employers.get(seat.person_id, ""), members)
+        grounds = (
+            *_list_writer_ground(seat.person_id, writer_ids),
+            *domain.list_recusal_reasons(seat_holder, parties),
+        )
+        if grounds:
+            hints.append(RecusalHint(seat.person_id, seat.name, "; ".join(grounds)))
+    return tuple(hints)
 
 
-def own_hints(
+def list_own_recusal_hints(
     session: Session, *, access: application_domain.Access, person_id: int, member: str
 ) -> tuple[str, ...]:
     """List what suggests that a member organisation, or the person writing, is recused."""
-    about = domain.involved(queries.answers(session, access.application_id))
+    parties = domain.extract_involved_parties(queries.get_answers(session, access.application_id))
     person = accounts.person(session, person_id)
-    sitting = Sitting(person.name, person.email, person.organisation)
-    found = (*_written_by(person_id, access.parts), *domain.reasons(sitting, about))
-    return (*domain.member_reasons(member, about), *(f"Du {reason}" for reason in found))
+    seat_holder = SeatHolder(person.name, person.email, person.organisation)
+    grounds = (
+        *_list_writer_ground(person_id, access.parts),
+        *domain.list_recusal_reasons(seat_holder, parties),
+    )
+    return (
+        *domain.list_member_recusal_reasons(member, parties),
+        *(f"Du {reason}" for reason in grounds),
+    )
 
 
-def _written_by(person_id: int, writing: Collection[int]) -> tuple[str, ...]:
+def _list_writer_ground(person_id: int, writer_ids: Collection[int]) -> tuple[str, ...]:
     """Return a recusal ground if the person writes the application (rule K12, KL 6:28)."""
-    return ("skriver på ansökan",) if person_id in writing else ()
+    return ("skriver på ansökan",) if person_id in writer_ids else ()

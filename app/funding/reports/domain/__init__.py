@@ -6,13 +6,13 @@ from datetime import date, timedelta
 from enum import StrEnum
 
 from app.funding.agreements.domain import ReportDay
-from app.funding.initiatives.domain import owner, owns
+from app.funding.initiatives.domain import has_applicant_role, is_on_owner_side
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
 from app.kernel.core.errors import DomainError
 from app.kernel.core.state_machine import StateMachine, Transition
 
 SEE_ALL = permission("reports.see_all", is_office, is_board, is_auditor)
-WRITE_REPORT = permission("reports.write", is_office, (owner, owns))
+WRITE_REPORT = permission("reports.write", is_office, (has_applicant_role, is_on_owner_side))
 HANDLE_REPORTS = permission("reports.handle", is_office)
 
 
@@ -41,12 +41,12 @@ class ReportEvent(StrEnum):
     ASK_AGAIN = "ask_again"
 
 
-WRITTEN_IN = (ReportState.DRAFT, ReportState.RETURNED, ReportState.CORRECTING)
+EDITABLE_STATES = (ReportState.DRAFT, ReportState.RETURNED, ReportState.CORRECTING)
 REPORT_MACHINE: StateMachine[ReportState, ReportEvent, None] = StateMachine(
     "report",
     ReportState.DRAFT,
     [
-        *(Transition(state, ReportEvent.SEND, ReportState.SENT) for state in WRITTEN_IN),
+        *(Transition(state, ReportEvent.SEND, ReportState.SENT) for state in EDITABLE_STATES),
         Transition(ReportState.SENT, ReportEvent.RETURN, ReportState.RETURNED),
         Transition(ReportState.SENT, ReportEvent.ACCEPT, ReportState.ACCEPTED),
         Transition(ReportState.SENT, ReportEvent.CORRECT, ReportState.CORRECTING),
@@ -116,13 +116,13 @@ class Period:
         """Say whether the association waits for it."""
         return self.unsent or self.state is ReportState.RETURNED
 
-    def late(self, today: date) -> bool:
+    def is_late(self, today: date) -> bool:
         """Return whether the report is still owed after its deadline (rule LATE)."""
         return self.owed and self.deadline < today
 
     def tag(self, today: date) -> tuple[str, str]:
         """Return the report's status as (icon, label)."""
-        return ("late", "Sen") if self.unsent and self.late(today) else _TAGS[self.state]
+        return ("late", "Sen") if self.unsent and self.is_late(today) else _TAGS[self.state]
 
 
 _DAY = timedelta(days=1)
@@ -131,14 +131,16 @@ _LONGEST_EXTENSION = timedelta(days=365)
 _COUNTED_FROM = {2: 1, 3: 1, 8: 7}
 
 
-def _last_day(due_on: date, starts_on: date) -> date:
+def _compute_period_end(due_on: date, starts_on: date) -> date:
     """Return the month end that a report covers up to, or its due date if there is none."""
     month = (due_on + _DAY).replace(day=1)
-    turns = (month.replace(month=_COUNTED_FROM.get(month.month, month.month)), month)
-    return next((turn - _DAY for turn in turns if turn > starts_on), due_on)
+    month_starts = (month.replace(month=_COUNTED_FROM.get(month.month, month.month)), month)
+    return next(
+        (month_start - _DAY for month_start in month_starts if month_start > starts_on), due_on
+    )
 
 
-def periods(
+def compute_periods(
     settled: Sequence[Period], days: Sequence[ReportDay], *, starts_on: date, ends_on: date
 ) -> list[Period]:
     """List the settled reports unchanged, then those that the agreements now require.
@@ -146,35 +148,52 @@ def periods(
     Each period begins the day after the previous one, so nobody is counted twice or missed; a
     waived report's time goes to the next.
     """
-    found = list(settled)
-    if found and found[-1].final and found[-1].ends_on >= ends_on:
-        return found
-    covered = max(
-        (one.ends_on for one in found if one.state is not ReportState.WAIVED),
+    all_periods = list(settled)
+    if all_periods and all_periods[-1].final and all_periods[-1].ends_on >= ends_on:
+        return all_periods
+    covered_until = max(
+        (period.ends_on for period in all_periods if period.state is not ReportState.WAIVED),
         default=starts_on - _DAY,
     )
-    answered = max((one.due_on for one in found), default=date.min)
+    last_settled_due = max((period.due_on for period in all_periods), default=date.min)
     final_on = max((day.due_on for day in days if day.final), default=None)
     for day in days:
-        last = _last_day(day.due_on, covered + _DAY)
-        if answered < day.due_on < (final_on or date.max) and covered < last < ends_on:
-            found.append(Period(len(found) + 1, covered + _DAY, last, day.due_on, final=False))
-            covered = last
+        period_end = _compute_period_end(day.due_on, covered_until + _DAY)
+        if (
+            last_settled_due < day.due_on < (final_on or date.max)
+            and covered_until < period_end < ends_on
+        ):
+            all_periods.append(
+                Period(
+                    len(all_periods) + 1, covered_until + _DAY, period_end, day.due_on, final=False
+                )
+            )
+            covered_until = period_end
     if final_on:
-        last = max(ends_on, covered)
-        found.append(Period(len(found) + 1, min(covered + _DAY, last), last, final_on, final=True))
-    return found
+        period_end = max(ends_on, covered_until)
+        all_periods.append(
+            Period(
+                len(all_periods) + 1,
+                min(covered_until + _DAY, period_end),
+                period_end,
+                final_on,
+                final=True,
+            )
+        )
+    return all_periods
 
 
-def before(every: Sequence[Period], today: date) -> Period | None:
+def merge_past_periods(all_periods: Sequence[Period], today: date) -> Period | None:
     """Merge the periods already due into one, reported elsewhere; None if there are none."""
-    passed = [one for one in every if one.due_on < today]
-    if not passed:
+    past_periods = [period for period in all_periods if period.due_on < today]
+    if not past_periods:
         return None
-    return replace(passed[-1], number=1, starts_on=passed[0].starts_on, state=ReportState.BEFORE)
+    return replace(
+        past_periods[-1], number=1, starts_on=past_periods[0].starts_on, state=ReportState.BEFORE
+    )
 
 
-def check_extension(period: Period, day: date | None, today: date) -> date:
+def validate_extension(period: Period, day: date | None, today: date) -> date:
     """Validate and return a report's extended deadline."""
     if not period.owed:
         raise DomainError("report.closed")
@@ -185,11 +204,11 @@ def check_extension(period: Period, day: date | None, today: date) -> date:
     return day
 
 
-def closed(period: Period, every: Sequence[Period], today: date) -> str:
+def get_write_blocker(period: Period, all_periods: Sequence[Period], today: date) -> str:
     """Return the error code for why a report cannot be edited; empty if it can."""
-    if period.state not in {None, *WRITTEN_IN}:
+    if period.state not in {None, *EDITABLE_STATES}:
         return "report.closed"
-    if any(one.unsent for one in every[: period.number - 1]):
+    if any(earlier.unsent for earlier in all_periods[: period.number - 1]):
         return "report.in_order"
     return "report.not_begun" if today < min(period.starts_on, period.due_on) else ""
 

@@ -5,15 +5,15 @@ from dataclasses import dataclass
 
 from app.funding.figures import domain
 from app.funding.figures.domain import BreakdownChoice, FigureCount, Gender, Listing, Measure
-from app.funding.figures.domain.showing import (
-    change,
+from app.funding.figures.domain.display import (
+    compute_percent,
+    describe_hidden_groups,
+    format_count,
+    format_percent_change,
+    format_share,
+    hide_small_groups,
     is_small,
     is_unanimous,
-    number,
-    percent,
-    share,
-    why_hidden,
-    without_small,
 )
 
 COLUMNS = {
@@ -60,47 +60,56 @@ class ParticipantResults:
     @property
     def charts(self) -> dict[str, Sequence[Bar]]:
         """Return the charts that have something to show, by heading."""
-        both = {Listing.REASON: self.reasons, Listing.REFERRER: self.referrers}
-        return {domain.LISTING_WORDS[listing]: bars for listing, bars in both.items() if bars}
+        bars_by_listing = {Listing.REASON: self.reasons, Listing.REFERRER: self.referrers}
+        return {
+            domain.LISTING_WORDS[listing]: bars for listing, bars in bars_by_listing.items() if bars
+        }
 
     @property
     def hidden_note(self) -> str:
         """The note that explains hidden groups; empty when nothing is hidden."""
         values = [line[name] for line in self.lines.values() for name in COLUMNS]
-        if None not in [*values, *(one.value for one in (*self.reasons, *self.referrers))]:
+        if None not in [*values, *(bar.value for bar in (*self.reasons, *self.referrers))]:
             return ""
-        return why_hidden(self.least)
+        return describe_hidden_groups(self.least)
 
     def summary(self, before: int | None = None) -> str:
         """Summarise the table in Swedish sentences; ``before`` is last year's total."""
-        everybody, women = self.whole["participants"], self.whole["women"]
+        total, women = self.whole["participants"], self.whole["women"]
         ended, to_work = self.whole["ended"], self.whole["to_work"]
         volume = self.whole["volume"]
-        if not everybody:
-            return f"{number(volume)} deltagare räknas bara som antal." if volume else ""
+        if not total:
+            return f"{format_count(volume)} deltagare räknas bara som antal." if volume else ""
         compared = (
-            f", mot {number(before)} året innan ({change(everybody, before)})" if before else ""
+            f", mot {format_count(before)} året innan ({format_percent_change(total, before)})"
+            if before
+            else ""
         )
-        said = [f"Rapporterna omfattar {number(everybody)} deltagare{compared}."]
+        sentences = [f"Rapporterna omfattar {format_count(total)} deltagare{compared}."]
         if women:
-            said.append(f"{share(women, everybody, 'deltagare')} är kvinnor.")
+            sentences.append(f"{format_share(women, total, 'deltagare')} är kvinnor.")
         if ended and to_work is not None:
-            said.append(f"{share(to_work, ended, 'avslutade')} gick till arbete eller studier.")
+            sentences.append(
+                f"{format_share(to_work, ended, 'avslutade')} gick till arbete eller studier."
+            )
         if volume:
-            said.append(f"Ytterligare {number(volume)} räknas bara som antal.")
-        return " ".join(said)
+            sentences.append(f"Ytterligare {format_count(volume)} räknas bara som antal.")
+        return " ".join(sentences)
 
 
-def _line(
-    before: Sequence[FigureCount], during: Sequence[FigureCount], work: set[str]
+def _count_participants(
+    before: Sequence[FigureCount], during: Sequence[FigureCount], work_keys: set[str]
 ) -> dict[str, int]:
     women, men, not_stated = (
-        domain.ongoing(before, gender)
-        + domain.total(during, Measure.CARRIED, Measure.NEW, gender=gender)
+        domain.count_ongoing(before, gender)
+        + domain.sum_figures(during, Measure.CARRIED, Measure.NEW, gender=gender)
         for gender in (Gender.WOMEN, Gender.MEN, Gender.NOT_STATED)
     )
-    volume, ended = domain.total(during, Measure.VOLUME), domain.total(during, Measure.ENDED)
-    to_work = domain.total(during, Measure.ENDED, among=work)
+    volume, ended = (
+        domain.sum_figures(during, Measure.VOLUME),
+        domain.sum_figures(during, Measure.ENDED),
+    )
+    to_work = domain.sum_figures(during, Measure.ENDED, breakdowns=work_keys)
     return {
         "participants": women + men + not_stated,
         "women": women,
@@ -114,7 +123,7 @@ def _line(
     }
 
 
-def results(
+def compute_participant_results(
     counts: Mapping[int, Sequence[FigureCount]],
     choices: Sequence[BreakdownChoice],
     *,
@@ -125,57 +134,72 @@ def results(
 
     A year's participants are those who were there when it began and those who joined.
     """
-    work = domain.keys_of(choices, domain.WORK_OR_STUDIES)
-    before = {key: [c for c in own if c.ends_on.year < (year or 0)] for key, own in counts.items()}
+    work_keys = domain.get_keys_in_classes(choices, domain.WORK_OR_STUDIES)
+    before = {
+        key: [count for count in initiative_counts if count.ends_on.year < (year or 0)]
+        for key, initiative_counts in counts.items()
+    }
     during = {
-        key: [c for c in own if year in {None, c.ends_on.year}] for key, own in counts.items()
+        key: [count for count in initiative_counts if year in {None, count.ends_on.year}]
+        for key, initiative_counts in counts.items()
     }
-    every = [one for own in during.values() for one in own]
+    all_counts = [count for initiative_counts in during.values() for count in initiative_counts]
     lines: dict[int | str, dict[str, int]] = {
-        key: _line(before[key], during[key], work) for key in counts
+        key: _count_participants(before[key], during[key], work_keys) for key in counts
     }
-    lines["all"] = _line([one for own in before.values() for one in own], every, work)
+    lines["all"] = _count_participants(
+        [count for initiative_counts in before.values() for count in initiative_counts],
+        all_counts,
+        work_keys,
+    )
 
     cells: dict[_Key, int] = {
-        (key, name): n for key, line in lines.items() for name, n in line.items()
+        (key, name): value for key, line in lines.items() for name, value in line.items()
     }
     cells |= {
-        ("by", one.key): domain.total(every, Measure.ENDED, Measure.REFERRED, among={one.key})
-        for one in choices
+        ("by", choice.key): domain.sum_figures(
+            all_counts, Measure.ENDED, Measure.REFERRED, breakdowns={choice.key}
+        )
+        for choice in choices
     }
-    cells["all", "new"] = domain.total(every, Measure.NEW)
-    reasons = [one for one in choices if one.listing is Listing.REASON]
-    referrers = [one for one in choices if one.listing is Listing.REFERRER]
+    cells["all", "new"] = domain.sum_figures(all_counts, Measure.NEW)
+    reasons = [choice for choice in choices if choice.listing is Listing.REASON]
+    referrers = [choice for choice in choices if choice.listing is Listing.REFERRER]
     sums: list[tuple[_Key, Sequence[_Key]]] = [
-        (("all", "to_work"), [("by", one.key) for one in reasons if one.key in work]),
-        (("all", "elsewhere"), [("by", one.key) for one in reasons if one.key not in work]),
-        (("all", "new"), [("by", one.key) for one in referrers]),
+        (("all", "to_work"), [("by", choice.key) for choice in reasons if choice.key in work_keys]),
+        (
+            ("all", "elsewhere"),
+            [("by", choice.key) for choice in reasons if choice.key not in work_keys],
+        ),
+        (("all", "new"), [("by", choice.key) for choice in referrers]),
     ]
     sums += [
-        ((key, whole), [(key, one) for one in parts]) for key in lines for whole, parts in _SUMS
+        ((key, whole), [(key, part) for part in parts]) for key in lines for whole, parts in _SUMS
     ]
     sums += [(("all", name), [(key, name) for key in counts]) for name in lines["all"]]
     # That none of two went to work tells how it went for both.
-    few = [
+    revealing_cells = [
         (key, "to_work")
         for key, line in lines.items()
         if is_small(line["ended"], least) or is_unanimous(line["to_work"], line["ended"], least)
     ]
-    shown = without_small(cells, sums, least, telling=few)
+    visible_cells = hide_small_groups(cells, sums, least, also_hidden=revealing_cells)
     return ParticipantResults(
-        lines={key: {name: shown[key, name] for name in COLUMNS} for key in counts},
-        whole={name: shown["all", name] for name in COLUMNS},
-        reasons=_bars({one.name: shown["by", one.key] for one in reasons}),
-        referrers=_bars({one.name: shown["by", one.key] for one in referrers}),
+        lines={key: {name: visible_cells[key, name] for name in COLUMNS} for key in counts},
+        whole={name: visible_cells["all", name] for name in COLUMNS},
+        reasons=_build_bars({choice.name: visible_cells["by", choice.key] for choice in reasons}),
+        referrers=_build_bars(
+            {choice.name: visible_cells["by", choice.key] for choice in referrers}
+        ),
         least=least,
     )
 
 
-def _bars(values: Mapping[str, int | None]) -> list[Bar]:
+def _build_bars(values: Mapping[str, int | None]) -> list[Bar]:
     """Build a chart's bars; none if all are hidden, as the labels would reveal those few."""
     longest = max(value or 0 for value in values.values())
     return [
-        Bar(label, value, (percent(value or 0, longest),), (number(value),))
+        Bar(label, value, (compute_percent(value or 0, longest),), (format_count(value),))
         for label, value in values.items()
         if longest and value != 0
     ]

@@ -13,14 +13,14 @@ from app.funding.agreements.domain import GrantedLine
 from app.funding.figures import domain
 from app.funding.figures.domain import BreakdownChoice, FigureCount, Gender, Listing, Measure
 from app.funding.figures.domain import goals as judging
+from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.goals import GoalResult, GoalVerdict, JudgedGoal
-from app.funding.figures.domain.showing import number
 from app.funding.reports.domain import Period
 from app.kernel.core.errors import DomainError, format_error
 from app.kernel.core.money import format_kronor
 
 
-class Sort(Enum):
+class AnswerType(Enum):
     """The type of answer that a report question takes."""
 
     COUNT = auto()
@@ -36,32 +36,32 @@ class Question:
     """One field of the report."""
 
     label: str
-    sort: Sort = Sort.COUNT
+    sort: AnswerType = AnswerType.COUNT
     required: bool = False
     choices: Mapping[str, str] = field(default_factory=dict)
 
-    def show(self, value: Any) -> str:
+    def format_answer(self, value: Any) -> str:
         """Return an answer as a person would type or choose it."""
         if value is None:
             return ""
-        if self.sort is Sort.MONEY:
+        if self.sort is AnswerType.MONEY:
             return format_kronor(value, unit=False)
         return self.choices.get(value, str(value))
 
 
 _HAPPENED = {
-    "happened": Question("Vad har hänt under perioden?", Sort.TEXT, required=True),
-    "obstacles": Question("Vilka hinder har ni mött?", Sort.TEXT),
+    "happened": Question("Vad har hänt under perioden?", AnswerType.TEXT, required=True),
+    "obstacles": Question("Vilka hinder har ni mött?", AnswerType.TEXT),
 }
-_PROGRESS = {**_HAPPENED, "ahead": Question("Vad händer härnäst?", Sort.TEXT)}
+_PROGRESS = {**_HAPPENED, "ahead": Question("Vad händer härnäst?", AnswerType.TEXT)}
 _FINAL = {
     **_HAPPENED,
-    "learned": Question("Vad har insatsen lett till som helhet?", Sort.TEXT, required=True),
-    "taken_over": Question("Vad tar parterna över?", Sort.TEXT, required=True),
+    "learned": Question("Vad har insatsen lett till som helhet?", AnswerType.TEXT, required=True),
+    "taken_over": Question("Vad tar parterna över?", AnswerType.TEXT, required=True),
 }
 
 
-def _key(*texts: object) -> str:
+def _hash_key(*texts: object) -> str:
     """Key a goal or line by its text, since a decision may reorder them under a draft."""
     return sha256(repr(texts).encode()).hexdigest()[:8]
 
@@ -94,50 +94,55 @@ class Sheet:
     @cached_property
     def before(self) -> list[FigureCount]:
         """Return the figures of all earlier reports."""
-        return [one for report in self.earlier for one in report]
+        return [count for report in self.earlier for count in report]
 
-    def _asked(self, listing: Listing) -> list[BreakdownChoice]:
+    def _list_asked_choices(self, listing: Listing) -> list[BreakdownChoice]:
         """Return the breakdowns of the year, and those that were answered before they ended."""
-        answered = {name.split("-")[1] for name, n in self.answers.items() if n and "-" in name}
+        answered = {
+            name.split("-")[1] for name, answer in self.answers.items() if answer and "-" in name
+        }
         return [
-            one
-            for one in self.choices
-            if one.listing is listing and (one.is_asked_in(self.year) or one.key in answered)
+            choice
+            for choice in self.choices
+            if choice.listing is listing
+            and (choice.is_asked_in(self.year) or choice.key in answered)
         ]
 
     @cached_property
     def reasons(self) -> list[BreakdownChoice]:
         """Return the reasons to end that it asks about."""
-        return self._asked(Listing.REASON)
+        return self._list_asked_choices(Listing.REASON)
 
     @cached_property
     def referrers(self) -> list[BreakdownChoice]:
         """Return the referrers that it asks about."""
-        return self._asked(Listing.REFERRER)
+        return self._list_asked_choices(Listing.REFERRER)
 
     @cached_property
     def goals(self) -> dict[str, Mapping[str, Any]]:
         """Return the agreement's goals by the beginning of their fields' names."""
         return {
-            f"goal-{_key(one['goal'], one.get('indicator'), one.get('target'))}": one
-            for one in self.agreed_goals
-            if one.get("goal")
+            f"goal-{_hash_key(goal['goal'], goal.get('indicator'), goal.get('target'))}": goal
+            for goal in self.agreed_goals
+            if goal.get("goal")
         }
 
     @cached_property
     def used_before(self) -> dict[tuple[str, int], int]:
         """Return what the report before said was used."""
-        return used(self.earlier[-1]) if self.earlier else {}
+        return map_used_by_line(self.earlier[-1]) if self.earlier else {}
 
     @cached_property
     def lines(self) -> dict[str, GrantedLine]:
         """Return the lines so far by field; one that money was used on stays when it is moved."""
         granted = {
-            key: 0 for key, ore in (*self.used_before.items(), *used(self.sent).items()) if ore
+            key: 0
+            for key, ore in (*self.used_before.items(), *map_used_by_line(self.sent).items())
+            if ore
         }
-        granted |= {(one.text, one.year): one.ore for one in self.granted}
+        granted |= {(line.text, line.year): line.ore for line in self.granted}
         return {
-            f"used-{_key(text)}-{year}": GrantedLine(text, year, ore)
+            f"used-{_hash_key(text)}-{year}": GrantedLine(text, year, ore)
             for (text, year), ore in sorted(granted.items(), key=lambda item: item[0][1])
             if year <= self.year or self.period.final
         }
@@ -155,44 +160,57 @@ class Sheet:
     @cached_property
     def questions(self) -> dict[str, Question]:
         """Return every field by its name."""
-        found = dict(self._about_participants()) | dict(self._about_goals())
+        question_by_name = dict(self._iter_participant_questions()) | dict(
+            self._iter_goal_questions()
+        )
         for name, line in self.lines.items():
-            found[name] = Question(f"Använt: {line.text} {line.year}", Sort.MONEY, required=True)
+            question_by_name[name] = Question(
+                f"Använt: {line.text} {line.year}", AnswerType.MONEY, required=True
+            )
         year = self.forecast_year
-        if not self.period.final and any(one.year == year for one in self.granted):
-            found["forecast"] = Question(f"Prognos för hela {year}", Sort.MONEY, required=True)
-        found |= self.texts
+        if not self.period.final and any(
+            granted_line.year == year for granted_line in self.granted
+        ):
+            question_by_name["forecast"] = Question(
+                f"Prognos för hela {year}", AnswerType.MONEY, required=True
+            )
+        question_by_name |= self.texts
         if not self.period.unsent:
-            found["reason"] = Question("Vad är ändrat, och varför?", Sort.LINE, required=True)
-        return found
+            question_by_name["reason"] = Question(
+                "Vad är ändrat, och varför?", AnswerType.LINE, required=True
+            )
+        return question_by_name
 
-    def _about_participants(self) -> Iterator[tuple[str, Question]]:
+    def _iter_participant_questions(self) -> Iterator[tuple[str, Question]]:
         if not self.individual:
             yield "attended", Question(domain.MEASURE_WORDS[Measure.ATTENDED])
             return
         rows = {} if self.earlier else {"carried": "Pågående vid periodens början"}
         rows |= {"new": "Nya", "ended": "Avslutade"}
-        rows |= {f"why-{one.key}": one.name for one in self.reasons}
+        rows |= {f"why-{choice.key}": choice.name for choice in self.reasons}
         for row, label in rows.items():
-            for gender, word in domain.GENDERS.items():
-                yield f"{row}-{gender}", Question(f"{label}, {word.lower()}")
-        for one in self.referrers:
-            yield f"from-{one.key}", Question(one.name)
+            for gender, gender_label in domain.GENDERS.items():
+                yield f"{row}-{gender}", Question(f"{label}, {gender_label.lower()}")
+        for choice in self.referrers:
+            yield f"from-{choice.key}", Question(choice.name)
         yield "volume", Question(domain.MEASURE_WORDS[Measure.VOLUME])
         yield "own_total", Question("Deltagare under perioden enligt er egen lista")
         yield "own_ongoing", Question("Pågående vid periodens slut enligt er egen lista")
 
-    def _about_goals(self) -> Iterator[tuple[str, Question]]:
-        verdicts = {one.value: word for one, word in judging.VERDICT_WORDS.items()}
+    def _iter_goal_questions(self) -> Iterator[tuple[str, Question]]:
+        verdicts = {verdict.value: label for verdict, label in judging.VERDICT_WORDS.items()}
         if self.period.final:
             del verdicts[GoalVerdict.OPEN]  # rule GOAL
         measures = {"": "Vi skriver resultatet själva", **judging.COMPUTED}
         for key in self.goals:
             if self.individual:
-                yield f"{key}-measure", Question("Hur mäts det?", Sort.MEASURE, choices=measures)
-            yield f"{key}-result", Question("Resultat sedan starten", Sort.LINE)
-            yield f"{key}-verdict", Question("Bedömning", Sort.VERDICT, choices=verdicts)
-            yield f"{key}-comment", Question("Kommentar", Sort.TEXT)
+                yield (
+                    f"{key}-measure",
+                    Question("Hur mäts det?", AnswerType.MEASURE, choices=measures),
+                )
+            yield f"{key}-result", Question("Resultat sedan starten", AnswerType.LINE)
+            yield f"{key}-verdict", Question("Bedömning", AnswerType.VERDICT, choices=verdicts)
+            yield f"{key}-comment", Question("Kommentar", AnswerType.TEXT)
 
     @property
     def suggestions(self) -> dict[str, str]:
@@ -200,10 +218,10 @@ class Sheet:
         return {
             f"{key}-measure": measure
             for key, goal in self.goals.items()
-            if self.individual and (measure := judging.suggested(goal.get("indicator") or ""))
+            if self.individual and (measure := judging.suggest_measure(goal.get("indicator") or ""))
         }
 
-    def carried_over(self, previous: Mapping[str, Any], until: date) -> dict[str, Any]:
+    def carry_over_answers(self, previous: Mapping[str, Any], until: date) -> dict[str, Any]:
         """Return the answers copied from the previous report: measures and finished years."""
         names = [f"{key}-measure" for key in self.goals]
         names += [name for name, line in self.lines.items() if date(line.year, 12, 31) <= until]
@@ -226,16 +244,19 @@ class Sheet:
         """Return every row about participants by gender, typed or computed (rule FLOW)."""
         new, ended = self.row("new"), self.row("ended")
         opening = (
-            [domain.ongoing(self.before, one) for one in domain.GENDERS]
+            [domain.count_ongoing(self.before, gender) for gender in domain.GENDERS]
             if self.earlier
             else self.row("carried")
         )
-        reasons = {f"why-{one.key}": self.row(f"why-{one.key}") for one in self.reasons}
+        reasons = {f"why-{choice.key}": self.row(f"why-{choice.key}") for choice in self.reasons}
         return {
             "carried": opening,
             "new": new,
             "ended": ended,
-            "ongoing": [a + b - c for a, b, c in zip(opening, new, ended, strict=True)],
+            "ongoing": [
+                carried_count + new_count - ended_count
+                for carried_count, new_count, ended_count in zip(opening, new, ended, strict=True)
+            ],
             **reasons,
             "reasons": [sum(column) for column in zip(*reasons.values(), strict=True)],
         }
@@ -243,35 +264,45 @@ class Sheet:
     @cached_property
     def counts(self) -> list[FigureCount]:
         """Return the answers as figures; those who ended are counted once, by reason."""
-        named = {one.value: (one, Gender.ALL, "") for one in (Measure.VOLUME, Measure.ATTENDED)}
+        figure_by_field = {
+            kind.value: (kind, Gender.ALL, "") for kind in (Measure.VOLUME, Measure.ATTENDED)
+        }
         for gender in domain.GENDERS:
-            named |= {
-                f"{one}-{gender}": (one, gender, "") for one in (Measure.CARRIED, Measure.NEW)
+            figure_by_field |= {
+                f"{kind}-{gender}": (kind, gender, "") for kind in (Measure.CARRIED, Measure.NEW)
             }
-            named |= {f"why-{r.key}-{gender}": (Measure.ENDED, gender, r.key) for r in self.reasons}
-        named |= {f"from-{r.key}": (Measure.REFERRED, Gender.ALL, r.key) for r in self.referrers}
-        found = [
+            figure_by_field |= {
+                f"why-{choice.key}-{gender}": (Measure.ENDED, gender, choice.key)
+                for choice in self.reasons
+            }
+        figure_by_field |= {
+            f"from-{choice.key}": (Measure.REFERRED, Gender.ALL, choice.key)
+            for choice in self.referrers
+        }
+        participant_counts = [
             FigureCount(
                 measure, self.period.starts_on, self.period.ends_on, value, gender, breakdown
             )
-            for name, (measure, gender, breakdown) in named.items()
+            for name, (measure, gender, breakdown) in figure_by_field.items()
             if name in self.questions and (value := self.count(name))
         ]
-        money = {name: (Measure.USED, one.year, one.text) for name, one in self.lines.items()}
-        money["forecast"] = (Measure.FORECAST, self.forecast_year, "")
-        return found + [
+        money_by_field = {
+            name: (Measure.USED, line.year, line.text) for name, line in self.lines.items()
+        }
+        money_by_field["forecast"] = (Measure.FORECAST, self.forecast_year, "")
+        return participant_counts + [
             FigureCount(
                 measure, date(year, 1, 1), date(year, 12, 31), self.count(name), breakdown=text
             )
-            for name, (measure, year, text) in money.items()
+            for name, (measure, year, text) in money_by_field.items()
             if name in self.questions
         ]
 
     def result(self, key: str) -> GoalResult:
         """Return a goal's result since the start."""
         if measure := self.text(f"{key}-measure"):
-            return judging.computed(measure, [*self.before, *self.counts], self.choices)
-        return judging.typed(self.text(f"{key}-result"))
+            return judging.compute_result(measure, [*self.before, *self.counts], self.choices)
+        return judging.parse_result(self.text(f"{key}-result"))
 
     def outcome(self, key: str) -> JudgedGoal:
         """Return a goal with its reported result, verdict and comment."""
@@ -291,133 +322,155 @@ class Sheet:
         )
 
 
-def used(counts: Sequence[FigureCount]) -> dict[tuple[str, int], int]:
+def map_used_by_line(counts: Sequence[FigureCount]) -> dict[tuple[str, int], int]:
     """Return the öre that one report states as used so far, by granted line and year."""
-    return {(c.breakdown, c.ends_on.year): c.value for c in counts if c.measure is Measure.USED}
+    return {
+        (count.breakdown, count.ends_on.year): count.value
+        for count in counts
+        if count.measure is Measure.USED
+    }
 
 
-def faults(sheet: Sheet) -> list[DomainError]:
+def check_report(sheet: Sheet) -> list[DomainError]:
     """Return all of a report's errors, each with its field, in page order."""
-    counted = [*_nobody(sheet), *_flow(sheet), *_reasons(sheet), *_referrers(sheet)]
+    participant_errors = [
+        *_check_new_answered(sheet),
+        *_check_flow(sheet),
+        *_check_reasons(sheet),
+        *_check_referrers(sheet),
+    ]
     return [
-        *(counted if sheet.individual else ()),
-        *(one for key in sheet.goals for one in _goal(sheet, key)),
-        *_forecast(sheet),
+        *(participant_errors if sheet.individual else ()),
+        *(error for key in sheet.goals for error in _check_goal(sheet, key)),
+        *_check_forecast(sheet),
         *(
             DomainError(
-                "report.no_amount" if one.sort is Sort.MONEY else "report.unanswered",
+                "report.no_amount" if question.sort is AnswerType.MONEY else "report.unanswered",
                 field=name,
-                label=one.label,
+                label=question.label,
             )
-            for name, one in sheet.questions.items()
-            if one.required and name not in sheet.answers
+            for name, question in sheet.questions.items()
+            if question.required and name not in sheet.answers
         ),
     ]
 
 
-def _nobody(sheet: Sheet) -> Iterator[DomainError]:
+def _check_new_answered(sheet: Sheet) -> Iterator[DomainError]:
     """Require an answer on new participants, to tell a forgotten table from zero."""
     if not any(name.startswith(("new-", "volume")) for name in sheet.answers):
         yield DomainError("report.nobody", field="new-women")
 
 
-def _flow(sheet: Sheet) -> Iterator[DomainError]:
+def _check_flow(sheet: Sheet) -> Iterator[DomainError]:
     """Check that no more end than were there, now or in a later report (rule FLOW)."""
     rows = sheet.rows
-    for at, (gender, who) in enumerate(domain.GENDERS.items()):
-        left, ended, field = rows["ongoing"][at], rows["ended"][at], f"ended-{gender}"
-        lowest = min(accumulate((domain.ongoing(one, gender) for one in sheet.later), initial=left))
-        if left < 0:
-            yield DomainError("report.flow", field=field, who=who, ended=ended, there=left + ended)
+    for index, (gender, gender_label) in enumerate(domain.GENDERS.items()):
+        ongoing, ended, field = rows["ongoing"][index], rows["ended"][index], f"ended-{gender}"
+        lowest = min(
+            accumulate(
+                (domain.count_ongoing(later_counts, gender) for later_counts in sheet.later),
+                initial=ongoing,
+            )
+        )
+        if ongoing < 0:
+            yield DomainError(
+                "report.flow", field=field, who=gender_label, ended=ended, there=ongoing + ended
+            )
         elif lowest < 0:
-            yield DomainError("report.flow_later", field=field, who=who, lacking=-lowest)
-    there = sum(rows["carried"]) + sum(rows["new"]) + sheet.count("volume")
-    if (own := sheet.answers.get("own_total", there)) != there:
-        yield DomainError("report.own_total", field="own_total", counted=there, own=own)
-    left = sum(rows["ongoing"])
-    if (own := sheet.answers.get("own_ongoing", left)) != left:
-        yield DomainError("report.own_ongoing", field="own_ongoing", counted=left, own=own)
+            yield DomainError("report.flow_later", field=field, who=gender_label, lacking=-lowest)
+    total = sum(rows["carried"]) + sum(rows["new"]) + sheet.count("volume")
+    if (own_count := sheet.answers.get("own_total", total)) != total:
+        yield DomainError("report.own_total", field="own_total", counted=total, own=own_count)
+    ongoing = sum(rows["ongoing"])
+    if (own_count := sheet.answers.get("own_ongoing", ongoing)) != ongoing:
+        yield DomainError("report.own_ongoing", field="own_ongoing", counted=ongoing, own=own_count)
 
 
-def _apart(whole: int, parts: int) -> dict[str, str]:
+def _describe_mismatch(whole: int, parts: int) -> dict[str, str]:
     advice = (
         f"Det saknas {whole - parts}. Använd Okänd om ni inte vet."
         if parts < whole
         else f"Det är {parts - whole} för många."
     )
-    return {"whole": number(whole), "parts": number(parts), "advice": advice}
+    return {"whole": format_count(whole), "parts": format_count(parts), "advice": advice}
 
 
-def _reasons(sheet: Sheet) -> Iterator[DomainError]:
+def _check_reasons(sheet: Sheet) -> Iterator[DomainError]:
     """Check that the reasons add up to those who ended, per gender (rule ENDS)."""
-    for at, (gender, who) in enumerate(domain.GENDERS.items()):
-        whole, parts = sheet.rows["ended"][at], sheet.rows["reasons"][at]
+    for index, (gender, gender_label) in enumerate(domain.GENDERS.items()):
+        whole, parts = sheet.rows["ended"][index], sheet.rows["reasons"][index]
         if whole != parts:
             field = f"why-{sheet.reasons[0].key}-{gender}"
-            yield DomainError("report.reasons", field=field, who=who, **_apart(whole, parts))
+            yield DomainError(
+                "report.reasons", field=field, who=gender_label, **_describe_mismatch(whole, parts)
+            )
 
 
-def _referrers(sheet: Sheet) -> Iterator[DomainError]:
+def _check_referrers(sheet: Sheet) -> Iterator[DomainError]:
     """Check that the referrals add up to the new participants (rule ENDS)."""
-    whole, parts = sum(sheet.rows["new"]), domain.total(sheet.counts, Measure.REFERRED)
+    whole, parts = sum(sheet.rows["new"]), domain.sum_figures(sheet.counts, Measure.REFERRED)
     if whole != parts:
         field = f"from-{sheet.referrers[0].key}"
-        yield DomainError("report.referrers", field=field, **_apart(whole, parts))
+        yield DomainError("report.referrers", field=field, **_describe_mismatch(whole, parts))
 
 
-def _goal(sheet: Sheet, key: str) -> Iterator[DomainError]:
+def _check_goal(sheet: Sheet, key: str) -> Iterator[DomainError]:
     """Require a goal's result and verdict, and a comment when it is not met (rule GOAL)."""
     goal, result = sheet.outcome(key), sheet.result(key)
-    about = {
+    details = {
         "number": list(sheet.goals).index(key) + 1,
         "result": goal.result,
         "target": goal.target,
     }
     if result.fault:
-        yield DomainError(result.fault, field=f"{key}-result", **about)
+        yield DomainError(result.fault, field=f"{key}-result", **details)
     elif not goal.result and goal.verdict is not GoalVerdict.OPEN:
-        yield DomainError("goal.no_result", field=f"{key}-result", **about)
+        yield DomainError("goal.no_result", field=f"{key}-result", **details)
     if goal.verdict is None:
-        yield DomainError("goal.no_verdict", field=f"{key}-verdict", **about)
+        yield DomainError("goal.no_verdict", field=f"{key}-verdict", **details)
     elif goal.verdict is GoalVerdict.MISSED and not goal.comment:
-        yield DomainError("goal.no_comment", field=f"{key}-comment", **about)
+        yield DomainError("goal.no_comment", field=f"{key}-comment", **details)
     elif (
         goal.verdict is GoalVerdict.REACHED
         and not goal.comment
-        and judging.reaches(goal.target, result) is False
+        and judging.meets_target(goal.target, result) is False
     ):
-        yield DomainError("goal.disagrees", field=f"{key}-verdict", **about)
+        yield DomainError("goal.disagrees", field=f"{key}-verdict", **details)
 
 
-def _forecast(sheet: Sheet) -> Iterator[DomainError]:
+def _check_forecast(sheet: Sheet) -> Iterator[DomainError]:
     year = sheet.forecast_year
-    used = sum(sheet.count(name) for name, line in sheet.lines.items() if line.year == year)
-    if "forecast" in sheet.questions and sheet.answers.get("forecast", used) < used:
-        yield DomainError("report.forecast", field="forecast", year=year, used=format_kronor(used))
+    used_ore = sum(sheet.count(name) for name, line in sheet.lines.items() if line.year == year)
+    if "forecast" in sheet.questions and sheet.answers.get("forecast", used_ore) < used_ore:
+        yield DomainError(
+            "report.forecast", field="forecast", year=year, used=format_kronor(used_ore)
+        )
 
 
-def money_remarks(sheet: Sheet) -> Iterator[str]:
+def iter_money_warnings(sheet: Sheet) -> Iterator[str]:
     """Yield warnings for amounts above the grant, or below the previous report's."""
     for name, line in sheet.lines.items():
-        before = sheet.used_before.get((line.text, line.year), 0)
-        if (over := sheet.count(name) - line.ore) > 0:
-            yield f"{line.text} {line.year}: {format_kronor(over)} mer än beviljat är använt."
-        if sheet.answers.get(name, before) < before:
+        previous_ore = sheet.used_before.get((line.text, line.year), 0)
+        if (excess := sheet.count(name) - line.ore) > 0:
+            yield f"{line.text} {line.year}: {format_kronor(excess)} mer än beviljat är använt."
+        if sheet.answers.get(name, previous_ore) < previous_ore:
             yield (
                 f"{line.text} {line.year}: beloppet är lägre än förra "
-                f"rapportens {format_kronor(before)}. "
+                f"rapportens {format_kronor(previous_ore)}. "
                 "Det ska gälla hela året hittills."
             )
 
 
-def remarks(sheet: Sheet, today: date) -> list[str]:
+def list_report_warnings(sheet: Sheet, today: date) -> list[str]:
     """List the warnings that the sender or reviewer of a report should see first."""
-    left = sum(sheet.rows["ongoing"]) if sheet.period.final else 0
-    found = [
+    still_ongoing = sum(sheet.rows["ongoing"]) if sheet.period.final else 0
+    warnings = [
         "Rapporten är skriven innan perioden var slut." if today < sheet.period.ends_on else "",
-        f"{number(left)} deltagare står som pågående när insatsen slutar." if left else "",
+        f"{format_count(still_ongoing)} deltagare står som pågående när insatsen slutar."
+        if still_ongoing
+        else "",
     ]
-    return [*filter(None, found), *money_remarks(sheet)]
+    return [*filter(None, warnings), *iter_money_warnings(sheet)]
 
 
 _NOT_YET = {"goal.no_result", "goal.no_verdict"}
@@ -429,48 +482,60 @@ _TABLES = {
 }
 
 
-def live_texts(sheet: Sheet, unread: Mapping[str, str]) -> dict[str, str]:
+def build_live_texts(sheet: Sheet, parse_errors: Mapping[str, str]) -> dict[str, str]:
     """Build the sums and messages that update in the form as it is typed, by slot.
 
     ``parse_errors`` says, by field, why the input could not be parsed.
     """
-    found: dict[str, str] = {}
+    text_by_slot: dict[str, str] = {}
     for name, row in sheet.rows.items():
-        found |= {
-            f"{name}-{gender}": number(n) for gender, n in zip(domain.GENDERS, row, strict=True)
+        text_by_slot |= {
+            f"{name}-{gender}": format_count(count)
+            for gender, count in zip(domain.GENDERS, row, strict=True)
         }
-        found[name] = number(sum(row))
-    found["referred"] = number(domain.total(sheet.counts, Measure.REFERRED))
-    found["used"] = format_kronor(domain.total(sheet.counts, Measure.USED))
-    checks = {"flow": _flow(sheet), "reasons": _reasons(sheet), "referrers": _referrers(sheet)}
-    checks["forecast"] = _forecast(sheet)
+        text_by_slot[name] = format_count(sum(row))
+    text_by_slot["referred"] = format_count(domain.sum_figures(sheet.counts, Measure.REFERRED))
+    text_by_slot["used"] = format_kronor(domain.sum_figures(sheet.counts, Measure.USED))
+    checks = {
+        "flow": _check_flow(sheet),
+        "reasons": _check_reasons(sheet),
+        "referrers": _check_referrers(sheet),
+    }
+    checks["forecast"] = _check_forecast(sheet)
     for key in sheet.goals:
         result = sheet.result(key)
-        found[key] = f"Resultat: {result.words}" if result.value is not None else ""
-        checks[key] = (one for one in _goal(sheet, key) if one.code not in _NOT_YET)
-    found |= {
-        f"{name}-wrong": "\n".join(map(format_error, wrong)) for name, wrong in checks.items()
+        text_by_slot[key] = f"Resultat: {result.words}" if result.value is not None else ""
+        checks[key] = (error for error in _check_goal(sheet, key) if error.code not in _NOT_YET)
+    text_by_slot |= {
+        f"{name}-wrong": "\n".join(map(format_error, errors)) for name, errors in checks.items()
     }
-    found["used-wrong"] = "\n".join(money_remarks(sheet))
+    text_by_slot["used-wrong"] = "\n".join(iter_money_warnings(sheet))
     for table, rows in _TABLES.items():
-        said = [
-            f"{sheet.questions[name].label}: {why}"
-            for name, why in unread.items()
+        messages = [
+            f"{sheet.questions[name].label}: {reason}"
+            for name, reason in parse_errors.items()
             if name.startswith(rows)
         ]
-        found[f"{table}-wrong"] = "\n".join(said) or found[f"{table}-wrong"]
+        text_by_slot[f"{table}-wrong"] = "\n".join(messages) or text_by_slot[f"{table}-wrong"]
     for name, row_name in (("reasons", "ended"), ("referrers", "new")):
-        adds_up = any(sheet.rows[row_name]) and not found[f"{name}-wrong"]
-        found[f"{name}-right"] = "Summan stämmer." if adds_up else ""
-    return found
+        adds_up = any(sheet.rows[row_name]) and not text_by_slot[f"{name}-wrong"]
+        text_by_slot[f"{name}-right"] = "Summan stämmer." if adds_up else ""
+    return text_by_slot
 
 
-def changes(sheet: Sheet, before: Mapping[str, Any]) -> list[tuple[str, str, str]]:
+def list_changed_answers(sheet: Sheet, before: Mapping[str, Any]) -> list[tuple[str, str, str]]:
     """List (question, old, new) for each answer that differs from an earlier version."""
-    goals = {key: f"Mål {at}: " for at, key in enumerate(sheet.goals, start=1)}
+    goal_prefixes = {
+        key: f"Mål {goal_number}: " for goal_number, key in enumerate(sheet.goals, start=1)
+    }
     return [
-        (goals.get(name.rpartition("-")[0], "") + one.label, then or "–", now or "–")
-        for name, one in sheet.questions.items()
-        if (then := one.show(before.get(name))) != (now := one.show(sheet.answers.get(name)))
+        (
+            goal_prefixes.get(name.rpartition("-")[0], "") + question.label,
+            old_text or "–",
+            new_text or "–",
+        )
+        for name, question in sheet.questions.items()
+        if (old_text := question.format_answer(before.get(name)))
+        != (new_text := question.format_answer(sheet.answers.get(name)))
         and (before.get(name) or sheet.answers.get(name))  # Empty equals zero.
     ]

@@ -15,16 +15,16 @@ from app.funding.applications import queries as applications
 from app.funding.applications.domain import InitiativeDirection, WriterPart
 from app.funding.applications.models import Collaborator
 from app.funding.figures import queries as figures
-from app.funding.figures.domain import FigureCount, Measure, total
-from app.funding.figures.domain.goals import JudgedGoal, recounted
+from app.funding.figures.domain import FigureCount, Measure, sum_figures
+from app.funding.figures.domain.goals import JudgedGoal, recompute_goal
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativeAccess, InitiativeState
 from app.funding.initiatives.models import Initiative, InitiativeExtension
 from app.funding.initiatives.queries import ReportDayRow, list_report_days
 from app.funding.reports import domain
 from app.funding.reports.domain import Period, ReportState
-from app.funding.reports.domain.results import ParticipantResults, results
-from app.funding.reports.domain.sheet import used
+from app.funding.reports.domain.results import ParticipantResults, compute_participant_results
+from app.funding.reports.domain.sheet import map_used_by_line
 from app.funding.reports.models import ProgressReport, ReportVersion
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
@@ -60,7 +60,7 @@ class Schedule:
     @property
     def owed(self) -> Period | None:
         """Return the report that the owner is to send next."""
-        return next((one for one in self.periods if one.owed), None)
+        return next((period for period in self.periods if period.owed), None)
 
     @property
     def sent(self) -> dict[int, ReportVersion]:
@@ -70,16 +70,16 @@ class Schedule:
     @property
     def accepted(self) -> dict[int, ReportVersion]:
         """Return the latest accepted versions, up to the first report that has none."""
-        found = {}
+        version_by_number = {}
         for number in self.sent:
-            versions = [one for one in self.rows[number].versions if one.accepted_at]
+            versions = [version for version in self.rows[number].versions if version.accepted_at]
             if not versions:
                 break
-            found[number] = versions[-1]
-        return found
+            version_by_number[number] = versions[-1]
+        return version_by_number
 
 
-def schedules(session: Session, initiatives: Sequence[Initiative]) -> list[Schedule]:
+def load_schedules(session: Session, initiatives: Sequence[Initiative]) -> list[Schedule]:
     """Load the report schedule of each initiative."""
     rows: dict[int, dict[int, ProgressReport]] = {initiative.id: {} for initiative in initiatives}
     for row in db.execute(session, _select_reports(initiative_ids=list(rows))).unique().scalars():
@@ -91,7 +91,7 @@ def schedules(session: Session, initiatives: Sequence[Initiative]) -> list[Sched
     ]
     days = list_report_days(session, running)
     return [
-        _schedule(initiative, rows[initiative.id], days.get(initiative.id, []))
+        _build_schedule(initiative, rows[initiative.id], days.get(initiative.id, []))
         for initiative in initiatives
     ]
 
@@ -106,14 +106,14 @@ def _select_reports(*, initiative_ids: list[int]) -> db.Statement:
     )
 
 
-def _schedule(
-    found: Initiative, rows: dict[int, ProgressReport], days: Sequence[ReportDayRow]
+def _build_schedule(
+    initiative: Initiative, rows: dict[int, ProgressReport], days: Sequence[ReportDayRow]
 ) -> Schedule:
-    periods = domain.periods(
+    periods = domain.compute_periods(
         [row.period for row in rows.values() if row.state is not ReportState.DRAFT],
         days,
-        starts_on=found.starts_on,
-        ends_on=found.ends_on,
+        starts_on=initiative.starts_on,
+        ends_on=initiative.ends_on,
     )
     periods = [
         replace(period, state=row.state, extended_to=row.extended_to)
@@ -121,15 +121,17 @@ def _schedule(
         else period
         for period in periods
     ]
-    return Schedule(found, periods, rows)
+    return Schedule(initiative, periods, rows)
 
 
-def schedule(session: Session, found: Initiative) -> Schedule:
+def get_schedule(session: Session, initiative: Initiative) -> Schedule:
     """Return one initiative's report schedule; memoized."""
-    return db.memoize(session, f"schedule {found.id}", lambda: schedules(session, [found])[0])
+    return db.memoize(
+        session, f"schedule {initiative.id}", lambda: load_schedules(session, [initiative])[0]
+    )
 
 
-def every_schedule(session: Session) -> list[Schedule]:
+def list_all_schedules(session: Session) -> list[Schedule]:
     """List all initiatives' report schedules, by name; memoized."""
     return db.memoize(session, "schedules", lambda: list_schedules(session))
 
@@ -137,17 +139,17 @@ def every_schedule(session: Session) -> list[Schedule]:
 def list_schedules(session: Session, *where: ColumnElement[bool]) -> list[Schedule]:
     """List the report schedules of the matching initiatives, by name."""
     rows = initiatives.list_with_extensions(session, *where)
-    return schedules(session, sorted(rows, key=lambda row: (row.name.casefold(), row.id)))
+    return load_schedules(session, sorted(rows, key=lambda row: (row.name.casefold(), row.id)))
 
 
-def behind(session: Session, today: date) -> list[Schedule]:
+def list_possibly_late_schedules(session: Session, today: date) -> list[Schedule]:
     """List the schedules that may have a late report, without loading all the others."""
-    candidates = db.execute(session, _select_behind(today=today)).unique().scalars().all()
-    return schedules(session, candidates) if candidates else []
+    candidates = db.execute(session, _select_possibly_late(today=today)).unique().scalars().all()
+    return load_schedules(session, candidates) if candidates else []
 
 
 @db.prepared
-def _select_behind(*, today: date) -> db.Statement:
+def _select_possibly_late(*, today: date) -> db.Statement:
     settled = select(ProgressReport.id).where(
         ProgressReport.initiative_id == Initiative.id,
         ProgressReport.due_on >= AgreementReport.due_on,
@@ -167,36 +169,56 @@ def _select_behind(*, today: date) -> db.Statement:
     return initiatives.select_with_extensions(Initiative.id.in_(passed.correlate(None)))
 
 
-def overdue(session: Session, found: Initiative, today: date) -> list[Period]:
+def list_overdue_reports(session: Session, initiative: Initiative, today: date) -> list[Period]:
     """List an initiative's reports that are unsent or returned after their deadline."""
-    return [one for one in schedule(session, found).periods if one.late(today)]
+    return [period for period in get_schedule(session, initiative).periods if period.is_late(today)]
 
 
-def has_begun_reporting(session: Session, found: Initiative) -> bool:
+def has_begun_reporting(session: Session, initiative: Initiative) -> bool:
     """Say whether there is any report but those that were made elsewhere."""
-    rows = schedule(session, found).rows.values()
+    rows = get_schedule(session, initiative).rows.values()
     return any(row.state is not ReportState.BEFORE for row in rows)
 
 
-def used_so_far(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
+def map_used_so_far(session: Session, initiative: Initiative) -> dict[tuple[str, int], int]:
     """Return öre used by granted line and year, as the last report that was sent has it."""
-    batches = [one.batch_id for one in schedule(session, found).sent.values()][-1:]
-    return used(figures.counts(session, batches)[batches[0]]) if batches else {}
+    batch_ids = [version.batch_id for version in get_schedule(session, initiative).sent.values()][
+        -1:
+    ]
+    return (
+        map_used_by_line(figures.map_counts_by_batch(session, batch_ids)[batch_ids[0]])
+        if batch_ids
+        else {}
+    )
 
 
-def used_by_final_report(session: Session, found: Initiative) -> dict[tuple[str, int], int] | None:
+def map_used_by_final_report(
+    session: Session, initiative: Initiative
+) -> dict[tuple[str, int], int] | None:
     """Return öre used by granted line and year; None until the final report is accepted."""
-    own = schedule(session, found)
-    row = own.rows.get(len(own.periods))
-    batches = [one.batch_id for one in row.versions if one.accepted_at] if row and row.final else []
-    return used(figures.counts(session, batches)[batches[-1]]) if batches else None
+    report_schedule = get_schedule(session, initiative)
+    last_report = report_schedule.rows.get(len(report_schedule.periods))
+    batch_ids = (
+        [version.batch_id for version in last_report.versions if version.accepted_at]
+        if last_report and last_report.final
+        else []
+    )
+    return (
+        map_used_by_line(figures.map_counts_by_batch(session, batch_ids)[batch_ids[-1]])
+        if batch_ids
+        else None
+    )
 
 
-def _list_writers(session: Session, every: Sequence[Initiative]) -> dict[int, list[Collaborator]]:
-    sides = initiatives.list_owner_sides(session, every)
+def _list_writers(
+    session: Session, initiative_rows: Sequence[Initiative]
+) -> dict[int, list[Collaborator]]:
+    sides = initiatives.list_owner_sides(session, initiative_rows)
     people = {key: {row.person_id for row in side} for key, side in sides.items()}
-    initiative_ids = {key: row.id for row in every for key in initiatives.application_ids(row)}
-    by_initiative: dict[int, list[Collaborator]] = {row.id: [] for row in every}
+    initiative_ids = {
+        key: row.id for row in initiative_rows for key in initiatives.list_application_ids(row)
+    }
+    by_initiative: dict[int, list[Collaborator]] = {row.id: [] for row in initiative_rows}
     for row in session.scalars(
         select(Collaborator)
         .where(
@@ -212,34 +234,38 @@ def _list_writers(session: Session, every: Sequence[Initiative]) -> dict[int, li
     return by_initiative
 
 
-def writers(session: Session, found: Initiative) -> InitiativeAccess:
+def load_writer_access(session: Session, initiative: Initiative) -> InitiativeAccess:
     """Return access facts for those on the owner's side who may do more than comment."""
     return InitiativeAccess(
-        frozenset(row.person_id for row in _list_writers(session, [found])[found.id])
+        frozenset(row.person_id for row in _list_writers(session, [initiative])[initiative.id])
     )
 
 
-def recipients(session: Session, found: Initiative) -> list[tuple[str, str]]:
+def list_initiative_recipients(session: Session, initiative: Initiative) -> list[tuple[str, str]]:
     """List (name, e-mail) of the report writers, or else of the application's contacts."""
-    return list_recipients(session, [found])[found.id]
+    return list_recipients(session, [initiative])[initiative.id]
 
 
 def list_recipients(
-    session: Session, every: Sequence[Initiative]
+    session: Session, initiative_rows: Sequence[Initiative]
 ) -> dict[int, list[tuple[str, str]]]:
     """Return :func:`list_initiative_recipients` for several initiatives, by id."""
-    if not every:
+    if not initiative_rows:
         return {}
     people = {
         key: {row.person.email: row.person.name for row in rows}
-        for key, rows in _list_writers(session, every).items()
+        for key, rows in _list_writers(session, initiative_rows).items()
     }
-    latest = {initiatives.application_ids(row)[-1]: row.id for row in every if not people[row.id]}
-    answers = applications.list_answers(session, list(latest)) if latest else {}
+    latest = {
+        initiatives.list_application_ids(row)[-1]: row.id
+        for row in initiative_rows
+        if not people[row.id]
+    }
+    answers = applications.map_answers_by_application(session, list(latest)) if latest else {}
     for application_id, sections in answers.items():
-        named = sections.get("contacts", {}).get("people") or ()
+        contacts = sections.get("contacts", {}).get("people") or ()
         people[latest[application_id]] = {
-            row.get("email"): row.get("name") for row in named if row.get("role") == "contact"
+            row.get("email"): row.get("name") for row in contacts if row.get("role") == "contact"
         }
     return {
         key: [(name or "", email) for email, name in names.items() if email]
@@ -247,7 +273,7 @@ def list_recipients(
     }
 
 
-def to_review(session: Session) -> list[tuple[ProgressReport, str]]:
+def list_reports_to_review(session: Session) -> list[tuple[ProgressReport, str]]:
     """List the sent reports that await the office, each with its initiative's name."""
     return [(row, name) for row, name in db.execute(session, _select_to_review())]
 
@@ -262,10 +288,12 @@ def _select_to_review() -> db.Statement:
     )
 
 
-def is_marked(session: Session, found: Initiative, versions: Sequence[ReportVersion]) -> bool:
+def is_confidential(
+    session: Session, initiative: Initiative, versions: Sequence[ReportVersion]
+) -> bool:
     """Say whether the case, or the record of one of the versions, may be secret (rule O3)."""
     file_ids = [version.file_version_id for version in versions]
-    statement = _select_if_marked(initiative_id=found.id, file_ids=file_ids)
+    statement = _select_if_marked(initiative_id=initiative.id, file_ids=file_ids)
     return db.fetch_rows(session, statement).scalar() is not None
 
 
@@ -283,7 +311,7 @@ def _select_if_marked(*, initiative_id: int, file_ids: list[int]) -> db.Statemen
     return select(Initiative.id).filter_by(id=initiative_id).where(is_secret)
 
 
-def marked() -> ColumnElement[bool]:
+def build_confidential_filter() -> ColumnElement[bool]:
     """Build the SQL condition for confidential reports; requires a join to the initiative."""
     records = (
         select(ReportVersion.report_id)
@@ -320,85 +348,132 @@ class Situation:
     )  # last year, when this one is whole and can be compared with it
 
 
-def years_of(own: Schedule) -> range:
+def get_reporting_years(report_schedule: Schedule) -> range:
     """Return the calendar years that an initiative reports about."""
-    asked = [one for one in own.periods if one.state is not ReportState.BEFORE]
-    return range(asked[0].starts_on.year, asked[-1].ends_on.year + 1) if asked else range(0)
+    own_periods = [
+        period for period in report_schedule.periods if period.state is not ReportState.BEFORE
+    ]
+    return (
+        range(own_periods[0].starts_on.year, own_periods[-1].ends_on.year + 1)
+        if own_periods
+        else range(0)
+    )
 
 
-def situation(
-    session: Session, every: Sequence[Schedule], *, year: int, today: date, least: int
+def load_situation(
+    session: Session, all_schedules: Sequence[Schedule], *, year: int, today: date, least: int
 ) -> Situation:
     """Build a year's overview from the latest version of each sent report."""
-    near = [own for own in every if {year - 1, year} & set(years_of(own))]
-    batches = [one.batch_id for own in near for one in own.sent.values()]
-    counts, goals = figures.counts(session, batches), figures.goals(session, batches)
-    choices = figures.choices(session)
+    relevant_schedules = [
+        report_schedule
+        for report_schedule in all_schedules
+        if {year - 1, year} & set(get_reporting_years(report_schedule))
+    ]
+    batch_ids = [
+        version.batch_id
+        for report_schedule in relevant_schedules
+        for version in report_schedule.sent.values()
+    ]
+    counts, goals = (
+        figures.map_counts_by_batch(session, batch_ids),
+        figures.map_goals_by_batch(session, batch_ids),
+    )
+    choices = figures.list_breakdown_choices(session)
 
-    def of_year(wanted: int) -> ParticipantResults:
-        return results(_reported(near, counts, wanted), choices, year=wanted, least=least)
-
-    def standing(own: Schedule) -> InitiativeYear:
-        sent = _sent_about(own, year)
-        reports = [
-            [c for c in counts[one.batch_id] if c.ends_on.year == year] for one in own.sent.values()
-        ]
-        said = goals[own.sent[sent[-1].number].batch_id] if sent else ()
-        until = [
-            c for one in own.sent.values() for c in counts[one.batch_id] if c.ends_on.year <= year
-        ]
-        return InitiativeYear(
-            initiative=own.initiative,
-            latest=sent[-1] if sent else None,
-            reporting=" ".join(_reporting(own, year, today)),
-            settled_to=_settled_to(own, sent),
-            goals=[recounted(one, until, choices) for one in said],
-            attended=sum(total(one, Measure.ATTENDED) for one in reports),
+    def compute_year_results(target_year: int) -> ParticipantResults:
+        return compute_participant_results(
+            _group_figures_by_initiative(relevant_schedules, counts, target_year),
+            choices,
+            year=target_year,
+            least=least,
         )
 
-    found = of_year(year)
-    standings = [standing(own) for own in near if year in years_of(own)]
-    # A part of a year, or of its initiatives, is not compared with a whole one.
-    closed = all(_closes_year(one.latest) for one in standings if one.latest)
-    whole = closed and not awaited(near, year)
-    before = of_year(year - 1) if whole else None
-    outside = [
-        own.initiative.name
-        for own in every
-        for one in own.periods
-        if one.state is ReportState.BEFORE
-        and one.starts_on.year <= year <= one.ends_on.year
-        and year not in years_of(own)
+    def build_initiative_year(report_schedule: Schedule) -> InitiativeYear:
+        sent = _list_sent_for_year(report_schedule, year)
+        reports = [
+            [count for count in counts[version.batch_id] if count.ends_on.year == year]
+            for version in report_schedule.sent.values()
+        ]
+        reported_goals = goals[report_schedule.sent[sent[-1].number].batch_id] if sent else ()
+        counts_so_far = [
+            count
+            for version in report_schedule.sent.values()
+            for count in counts[version.batch_id]
+            if count.ends_on.year <= year
+        ]
+        return InitiativeYear(
+            initiative=report_schedule.initiative,
+            latest=sent[-1] if sent else None,
+            reporting=" ".join(_iter_reporting_notes(report_schedule, year, today)),
+            settled_to=_get_settled_until(report_schedule, sent),
+            goals=[recompute_goal(goal, counts_so_far, choices) for goal in reported_goals],
+            attended=sum(sum_figures(report_counts, Measure.ATTENDED) for report_counts in reports),
+        )
+
+    year_results = compute_year_results(year)
+    standings = [
+        build_initiative_year(report_schedule)
+        for report_schedule in relevant_schedules
+        if year in get_reporting_years(report_schedule)
     ]
-    summary = found.summary(before.whole["participants"] if before else None)
-    return Situation(year, standings, found, summary, list(dict.fromkeys(outside)), before)
+    # A part of a year, or of its initiatives, is not compared with a whole one.
+    is_closed = all(
+        _closes_year(initiative_year.latest)
+        for initiative_year in standings
+        if initiative_year.latest
+    )
+    is_complete = is_closed and not list_unreported_names(relevant_schedules, year)
+    before = compute_year_results(year - 1) if is_complete else None
+    outside = [
+        report_schedule.initiative.name
+        for report_schedule in all_schedules
+        for period in report_schedule.periods
+        if period.state is ReportState.BEFORE
+        and period.starts_on.year <= year <= period.ends_on.year
+        and year not in get_reporting_years(report_schedule)
+    ]
+    summary = year_results.summary(before.whole["participants"] if before else None)
+    return Situation(year, standings, year_results, summary, list(dict.fromkeys(outside)), before)
 
 
-def reported(
-    session: Session, every: Sequence[Schedule], year: int
+def map_reported_figures(
+    session: Session, all_schedules: Sequence[Schedule], year: int
 ) -> dict[int, list[FigureCount]]:
     """Map each initiative that has reported participants for a year to all its figures."""
-    near = [own for own in every if _sent_about(own, year)]
-    batches = [one.batch_id for own in near for one in own.sent.values()]
-    return _reported(near, figures.counts(session, batches), year)
+    relevant_schedules = [
+        report_schedule
+        for report_schedule in all_schedules
+        if _list_sent_for_year(report_schedule, year)
+    ]
+    batch_ids = [
+        version.batch_id
+        for report_schedule in relevant_schedules
+        for version in report_schedule.sent.values()
+    ]
+    return _group_figures_by_initiative(
+        relevant_schedules, figures.map_counts_by_batch(session, batch_ids), year
+    )
 
 
-def _reported(
-    every: Sequence[Schedule], counts: Mapping[int, Sequence[FigureCount]], year: int
+def _group_figures_by_initiative(
+    all_schedules: Sequence[Schedule], counts: Mapping[int, Sequence[FigureCount]], year: int
 ) -> dict[int, list[FigureCount]]:
     return {
-        own.initiative.id: [c for one in own.sent.values() for c in counts[one.batch_id]]
-        for own in every
-        if own.individual and _sent_about(own, year)
+        report_schedule.initiative.id: [
+            count for version in report_schedule.sent.values() for count in counts[version.batch_id]
+        ]
+        for report_schedule in all_schedules
+        if report_schedule.individual and _list_sent_for_year(report_schedule, year)
     }
 
 
-def awaited(every: Sequence[Schedule], year: int) -> list[str]:
+def list_unreported_names(all_schedules: Sequence[Schedule], year: int) -> list[str]:
     """List the names of initiatives that have yet to report a year's participants."""
     return [
-        own.initiative.name
-        for own in every
-        if own.individual and any(one.unsent and one.ends_on.year == year for one in own.periods)
+        report_schedule.initiative.name
+        for report_schedule in all_schedules
+        if report_schedule.individual
+        and any(period.unsent and period.ends_on.year == year for period in report_schedule.periods)
     ]
 
 
@@ -406,33 +481,39 @@ def _closes_year(period: Period) -> bool:
     return period.final or period.ends_on == date(period.ends_on.year, 12, 31)
 
 
-def _settled_to(own: Schedule, sent: Sequence[Period]) -> date:
-    accepted = [*takewhile(lambda one: own.sent[one.number].accepted_at, sent)]
+def _get_settled_until(report_schedule: Schedule, sent: Sequence[Period]) -> date:
+    accepted = [*takewhile(lambda period: report_schedule.sent[period.number].accepted_at, sent)]
     if not accepted:
-        return own.initiative.starts_on - timedelta(days=1)
+        return report_schedule.initiative.starts_on - timedelta(days=1)
     return date.max if accepted[-1].final else accepted[-1].ends_on
 
 
-def _sent_about(own: Schedule, year: int) -> list[Period]:
-    return [one for one in map(own.period, own.sent) if one.ends_on.year == year]
+def _list_sent_for_year(report_schedule: Schedule, year: int) -> list[Period]:
+    return [
+        period
+        for period in map(report_schedule.period, report_schedule.sent)
+        if period.ends_on.year == year
+    ]
 
 
-def _reporting(own: Schedule, year: int, today: date) -> Iterator[str]:
+def _iter_reporting_notes(report_schedule: Schedule, year: int, today: date) -> Iterator[str]:
     """Yield Swedish notes on how complete and reliable a year's figures are."""
-    sent = _sent_about(own, year)
+    sent = _list_sent_for_year(report_schedule, year)
     yield f"Till och med {format_day(sent[-1].ends_on)}." if sent else "Ingen rapport."
-    if sent and sent[0].starts_on != max(date(year, 1, 1), own.initiative.starts_on):
+    if sent and sent[0].starts_on != max(date(year, 1, 1), report_schedule.initiative.starts_on):
         yield f"Räknat från {format_day(sent[0].starts_on)}."
-    if not all(own.sent[one.number].accepted_at for one in sent):
+    if not all(report_schedule.sent[period.number].accepted_at for period in sent):
         yield "Inte godkänt ännu."
     if late := sum(
-        one.unsent and one.late(today) for one in own.periods if one.starts_on.year <= year
+        period.unsent and period.is_late(today)
+        for period in report_schedule.periods
+        if period.starts_on.year <= year
     ):
         yield pluralize(late, "En rapport är sen.", "rapporter är sena.")
 
 
 @dataclass(frozen=True, slots=True)
-class SoFar:
+class InitiativeResults:
     """One initiative's results since its start."""
 
     since: date
@@ -443,49 +524,76 @@ class SoFar:
     goals: Sequence[JudgedGoal]
 
 
-def so_far(
-    session: Session, own: Schedule, versions: Mapping[int, ReportVersion], *, least: int
-) -> SoFar | None:
+def compute_initiative_results(
+    session: Session,
+    report_schedule: Schedule,
+    versions: Mapping[int, ReportVersion],
+    *,
+    least: int,
+) -> InitiativeResults | None:
     """Sum some report versions into an initiative's results; None without any."""
     if not versions:
         return None
-    batches = [one.batch_id for one in versions.values()]
-    counts = figures.counts(session, batches)
-    every = [one for batch in counts.values() for one in batch]
-    attended = total(every, Measure.ATTENDED)
-    last, choices = own.period(max(versions)), figures.choices(session)
-    said = figures.goals(session, batches[-1:])[batches[-1]]
-    return SoFar(
-        since=own.period(min(versions)).starts_on,
-        until=last.ends_on,
-        final=last.final,
-        results=results({own.initiative.id: every}, choices, least=least),
+    batch_ids = [version.batch_id for version in versions.values()]
+    counts = figures.map_counts_by_batch(session, batch_ids)
+    all_counts = [count for batch in counts.values() for count in batch]
+    attended = sum_figures(all_counts, Measure.ATTENDED)
+    last_period, choices = (
+        report_schedule.period(max(versions)),
+        figures.list_breakdown_choices(session),
+    )
+    reported_goals = figures.map_goals_by_batch(session, batch_ids[-1:])[batch_ids[-1]]
+    return InitiativeResults(
+        since=report_schedule.period(min(versions)).starts_on,
+        until=last_period.ends_on,
+        final=last_period.final,
+        results=compute_participant_results(
+            {report_schedule.initiative.id: all_counts}, choices, least=least
+        ),
         attended=attended if attended >= least else 0,
-        goals=[recounted(one, every, choices) for one in said],
+        goals=[recompute_goal(goal, all_counts, choices) for goal in reported_goals],
     )
 
 
 def _compute_year_table(session: Session, year: int, least: int) -> ParticipantResults:
     def compute() -> ParticipantResults:
-        counts = reported(session, every_schedule(session), year)
-        return results(counts, figures.choices(session), year=year, least=least)
+        counts = map_reported_figures(session, list_all_schedules(session), year)
+        return compute_participant_results(
+            counts, figures.list_breakdown_choices(session), year=year, least=least
+        )
 
     return db.memoize(session, f"participants {year} {least}", compute)
 
 
-def openly(session: Session, own: Schedule, *, least: int) -> SoFar | None:
+def compute_public_results(
+    session: Session, report_schedule: Schedule, *, least: int
+) -> InitiativeResults | None:
     """Return the publishable results of an initiative's accepted reports (rules SMALL, O3).
 
     What a year's table of all initiatives hides is hidden here too, since its sums may be public.
     Reasons for ending reveal health, even in a large group and from one report to the next.
     """
-    found = so_far(session, own, own.accepted, least=least)
-    if found is None or is_marked(session, own.initiative, list(own.accepted.values())):
+    full_results = compute_initiative_results(
+        session, report_schedule, report_schedule.accepted, least=least
+    )
+    if full_results is None or is_confidential(
+        session, report_schedule.initiative, list(report_schedule.accepted.values())
+    ):
         return None
-    whole = {**found.results.whole}
-    for year in (one for one in years_of(own) if _sent_about(own, one)):
+    whole = {**full_results.results.whole}
+    for year in (
+        candidate_year
+        for candidate_year in get_reporting_years(report_schedule)
+        if _list_sent_for_year(report_schedule, candidate_year)
+    ):
         table = _compute_year_table(session, year, least)
-        whole |= {key: n for key, n in table.lines.get(own.initiative.id, {}).items() if n is None}
-    lines = {own.initiative.id: whole}
-    shown = replace(found.results, whole=whole, lines=lines, reasons=(), referrers=())
-    return replace(found, results=shown)
+        whole |= {
+            key: value
+            for key, value in table.lines.get(report_schedule.initiative.id, {}).items()
+            if value is None
+        }
+    lines = {report_schedule.initiative.id: whole}
+    public_results = replace(
+        full_results.results, whole=whole, lines=lines, reasons=(), referrers=()
+    )
+    return replace(full_results, results=public_results)

@@ -18,37 +18,50 @@ from app.funding.reports.domain.sheet import Sheet
 from app.funding.reports.queries import Schedule
 
 
-def build_sheet(session: Session, own: Schedule, number: int) -> Sheet:
+def build_sheet(session: Session, schedule: Schedule, number: int) -> Sheet:
     """Build a report's sheet from its draft, or prefilled if it is not begun."""
-    sent = own.sent
-    counts = figures.counts(session, [one.batch_id for one in sent.values()])
-    found = Sheet(
-        period=own.period(number),
-        individual=own.individual,
-        choices=figures.choices(session),
-        agreed_goals=own.initiative.goals,
-        granted=_lines(session, own.initiative),
-        earlier=[counts[one.batch_id] for at, one in sent.items() if at < number],
-        later=[counts[one.batch_id] for at, one in sent.items() if at > number],
-        since=own.period(min(sent)).starts_on
-        if sent and own.period(1).state is ReportState.BEFORE
+    sent = schedule.sent
+    counts = figures.map_counts_by_batch(session, [version.batch_id for version in sent.values()])
+    sheet = Sheet(
+        period=schedule.period(number),
+        individual=schedule.individual,
+        choices=figures.list_breakdown_choices(session),
+        agreed_goals=schedule.initiative.goals,
+        granted=_list_usable_lines(session, schedule.initiative),
+        earlier=[
+            counts[version.batch_id]
+            for report_number, version in sent.items()
+            if report_number < number
+        ],
+        later=[
+            counts[version.batch_id]
+            for report_number, version in sent.items()
+            if report_number > number
+        ],
+        since=schedule.period(min(sent)).starts_on
+        if sent and schedule.period(1).state is ReportState.BEFORE
         else None,
         sent=counts[sent[number].batch_id] if number in sent else (),
-        answers=own.rows[number].answers if number in own.rows else {},
+        answers=schedule.rows[number].answers if number in schedule.rows else {},
     )
-    if number in own.rows:
-        return found
+    if number in schedule.rows:
+        return sheet
     if not sent:
-        return replace(found, answers=found.suggestions)
+        return replace(sheet, answers=sheet.suggestions)
     last = max(sent)
-    return replace(found, answers=found.carried_over(sent[last].answers, own.rows[last].ends_on))
+    return replace(
+        sheet, answers=sheet.carry_over_answers(sent[last].answers, schedule.rows[last].ends_on)
+    )
 
 
-def _lines(session: Session, found: Initiative) -> list[GrantedLine]:
+def _list_usable_lines(session: Session, initiative: Initiative) -> list[GrantedLine]:
     """Return what the owner may use on each line."""
     ore = Counter(
-        {(one.text, one.year): one.ore for one in initiatives.granted_lines(session, found)}
+        {
+            (line.text, line.year): line.ore
+            for line in initiatives.list_granted_lines(session, initiative)
+        }
     )
-    ore.update(payments.moved_by_line(session, found))
-    ore.subtract(payments.released_by_line(session, found))
+    ore.update(payments.map_moved_by_line(session, initiative))
+    ore.subtract(payments.map_released_by_line(session, initiative))
     return [GrantedLine(text, year, amount) for (text, year), amount in ore.items()]

@@ -13,9 +13,9 @@ from app.funding.figures.domain import GENDERS
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import READ_INITIATIVE
 from app.funding.reports import documents, queries, services
-from app.funding.reports.domain import HANDLE_REPORTS, SENTENCES, WRITE_REPORT, closed
-from app.funding.reports.domain.sheet import changes, faults, live_texts
-from app.funding.reports.forms import ActForm, ExtensionForm, report_form
+from app.funding.reports.domain import HANDLE_REPORTS, SENTENCES, WRITE_REPORT, get_write_blocker
+from app.funding.reports.domain.sheet import build_live_texts, check_report, list_changed_answers
+from app.funding.reports.forms import ExtensionForm, ReportActionForm, build_report_form
 from app.funding.reports.models import ReportVersion
 from app.funding.reports.queries import Schedule
 from app.funding.reports.queries.sheets import build_sheet
@@ -43,39 +43,48 @@ pages = Blueprint(
 _EXTENSION = "extension"
 
 
-def _opened(initiative_id: int, *, to_write: bool = False) -> Schedule:
+def _get_schedule_or_404(initiative_id: int, *, to_write: bool = False) -> Schedule:
     """Return an initiative's report schedule; 404 if the user may not read it."""
     session = db.session()
-    found = initiatives.initiative_for(session, require_actor(), initiative_id, READ_INITIATIVE)
+    initiative = initiatives.get_permitted_initiative(
+        session, require_actor(), initiative_id, READ_INITIATIVE
+    )
     if to_write:
-        authorize(WRITE_REPORT, queries.writers(session, found))
-    return queries.schedule(session, found)
+        authorize(WRITE_REPORT, queries.load_writer_access(session, initiative))
+    return queries.get_schedule(session, initiative)
 
 
-def _writes(own: Schedule) -> bool:
-    return require_actor().may(WRITE_REPORT, queries.writers(db.session(), own.initiative))
-
-
-def _closed(own: Schedule, number: int) -> str:
-    return closed(own.period(number), own.periods, clock.today())
-
-
-def _version(own: Schedule, number: int) -> int:
-    return own.rows[number].version_id if number in own.rows else 0
-
-
-def _does(form: Form, act: Callable[..., None], own: Schedule, number: int, **more: Any) -> bool:
-    return form.run_service(
-        act, actor=require_actor(), initiative=own.initiative, number=number, **more
+def _can_write(schedule: Schedule) -> bool:
+    return require_actor().may(
+        WRITE_REPORT, queries.load_writer_access(db.session(), schedule.initiative)
     )
 
 
-def _readable(own: Schedule, number: int) -> list[ReportVersion]:
+def _get_write_blocker(schedule: Schedule, number: int) -> str:
+    return get_write_blocker(schedule.period(number), schedule.periods, clock.today())
+
+
+def _get_row_version(schedule: Schedule, number: int) -> int:
+    return schedule.rows[number].version_id if number in schedule.rows else 0
+
+
+def _run_report_service(
+    form: Form, service: Callable[..., None], schedule: Schedule, number: int, **kwargs: Any
+) -> bool:
+    return form.run_service(
+        service, actor=require_actor(), initiative=schedule.initiative, number=number, **kwargs
+    )
+
+
+def _list_readable_versions(schedule: Schedule, number: int) -> list[ReportVersion]:
     """List a report's sent versions; secret ones only for owner and register (rule O3)."""
-    versions = own.rows[number].versions if number in own.rows else []
-    opens = require_actor().may(READ_REGISTER) or _writes(own)
+    versions = schedule.rows[number].versions if number in schedule.rows else []
+    can_read_secret = require_actor().may(READ_REGISTER) or _can_write(schedule)
     return (
-        versions if opens or not queries.is_marked(db.session(), own.initiative, versions) else []
+        versions
+        if can_read_secret
+        or not queries.is_confidential(db.session(), schedule.initiative, versions)
+        else []
     )
 
 
@@ -83,39 +92,42 @@ def _readable(own: Schedule, number: int) -> list[ReportVersion]:
 @requires(READ_INITIATIVE)
 def report(initiative_id: int, number: int) -> ViewResponse:
     """Show a report; an owner who owes it is redirected to the form."""
-    own = _opened(initiative_id)
-    awaited = own.period(number).owed and not _closed(own, number)
-    if awaited and _writes(own) and not require_actor().may(HANDLE_REPORTS):
+    schedule = _get_schedule_or_404(initiative_id)
+    is_awaited = schedule.period(number).owed and not _get_write_blocker(schedule, number)
+    if is_awaited and _can_write(schedule) and not require_actor().may(HANDLE_REPORTS):
         return redirect_to("reports.write", initiative_id=initiative_id, number=number)
-    return _page(own, number, ActForm())
+    return _render_report_page(schedule, number, ReportActionForm())
 
 
-def _page(
-    own: Schedule, number: int, form: ActForm, extension: ExtensionForm | None = None
+def _render_report_page(
+    schedule: Schedule, number: int, form: ReportActionForm, extension: ExtensionForm | None = None
 ) -> ViewResponse:
-    session, period, row = db.session(), own.period(number), own.rows.get(number)
-    versions, writes = _readable(own, number), _writes(own)
-    form.version.data = _version(own, number)
+    session, period, row = db.session(), schedule.period(number), schedule.rows.get(number)
+    versions, can_write = _list_readable_versions(schedule, number), _can_write(schedule)
+    form.version.data = _get_row_version(schedule, number)
     form.asks("Varför behövs den inte?" if period.unsent else "Vad behöver ändras?")
     changed = []
     if len(versions) > 1:
-        sheet = replace(build_sheet(session, own, number), answers=versions[-1].answers)
-        changed = changes(sheet, versions[-2].answers)
+        sheet = replace(build_sheet(session, schedule, number), answers=versions[-1].answers)
+        changed = list_changed_answers(sheet, versions[-2].answers)
     return form.render(
         "funding/reports/report.html",
-        initiative=own.initiative,
+        initiative=schedule.initiative,
         period=period,
         row=row,
         extension=extension or ExtensionForm(formdata=None, prefix=_EXTENSION),
         versions=versions,
         changes=changed,
         outdated=versions
-        and any(at < number and one.id > versions[-1].id for at, one in own.sent.items()),
-        first=next((one for one in own.periods if one.unsent), None),
-        closed=SENTENCES.get(_closed(own, number)),
-        writes=writes,
+        and any(
+            report_number < number and version.id > versions[-1].id
+            for report_number, version in schedule.sent.items()
+        ),
+        first=next((candidate for candidate in schedule.periods if candidate.unsent), None),
+        closed=SENTENCES.get(_get_write_blocker(schedule, number)),
+        writes=can_write,
         handles=require_actor().may(HANDLE_REPORTS),
-        events=audit_log.list_entries(session, row) if row and (writes or versions) else (),
+        events=audit_log.list_entries(session, row) if row and (can_write or versions) else (),
         today=clock.today(),
     )
 
@@ -124,50 +136,51 @@ def _page(
 @requires(WRITE_REPORT)
 def write(initiative_id: int, number: int) -> ViewResponse:
     """Edit a report; each save responds with its sums and any mismatches."""
-    own = _opened(initiative_id, to_write=True)
-    here = {"initiative_id": initiative_id, "number": number}
-    if request.method != "POST" and _closed(own, number):
-        return redirect_to("reports.report", **here)
-    sheet = build_sheet(db.session(), own, number)
-    form, row = report_form(sheet, _version(own, number)), None
+    schedule = _get_schedule_or_404(initiative_id, to_write=True)
+    url_args = {"initiative_id": initiative_id, "number": number}
+    if request.method != "POST" and _get_write_blocker(schedule, number):
+        return redirect_to("reports.report", **url_args)
+    sheet = build_sheet(db.session(), schedule, number)
+    form, row = build_report_form(sheet, _get_row_version(schedule, number)), None
     if form.validate_on_submit():
         for _ in form.save_attempts():
             row = form.run_for_result(
-                services.save,
+                services.save_report,
                 actor=require_actor(),
-                initiative=own.initiative,
+                initiative=schedule.initiative,
                 number=number,
                 version=form.expected_version,
                 answers=form.data,
             )
-    unread = {
-        one["name"]: one["text"] for one in (*form.skipped_fields, *list_invalid_fields(form))
+    parse_errors = {
+        invalid_field["name"]: invalid_field["text"]
+        for invalid_field in (*form.skipped_fields, *list_invalid_fields(form))
     }
     if row and wants_json():
-        told = live_texts(replace(sheet, answers=row.answers), unread)
-        others = "Någon annan har ändrat rapporten. Ladda om sidan."
-        told["others-wrong"] = others if form.is_page_outdated else ""
-        return autosave_ok(form, version=row.version_id, told=told)
+        live = build_live_texts(replace(sheet, answers=row.answers), parse_errors)
+        outdated_message = "Någon annan har ändrat rapporten. Ladda om sidan."
+        live["others-wrong"] = outdated_message if form.is_page_outdated else ""
+        return autosave_ok(form, version=row.version_id, told=live)
     if row and request.form.get("do") == "check":
-        return redirect_to("reports.check", **here)
+        return redirect_to("reports.check", **url_args)
     if row:
         return flash_and_redirect(
-            "Rapporten är sparad, men inte inskickad.", "reports.write", **here
+            "Rapporten är sparad, men inte inskickad.", "reports.write", **url_args
         )
     if wants_json():
         return autosave_failed(form)
-    typed = {
+    valid_answers = {
         name: value
         for name, value in form.data.items()
         if value is not None and not form[name].errors
     }
     return form.render(
         "funding/reports/write.html",
-        initiative=own.initiative,
+        initiative=schedule.initiative,
         period=sheet.period,
-        row=own.rows.get(number),
+        row=schedule.rows.get(number),
         sheet=sheet,
-        told=live_texts(replace(sheet, answers=typed), unread),
+        told=build_live_texts(replace(sheet, answers=valid_answers), parse_errors),
         genders=GENDERS,
     )
 
@@ -176,28 +189,36 @@ def write(initiative_id: int, number: int) -> ViewResponse:
 @requires(WRITE_REPORT)
 def check(initiative_id: int, number: int) -> ViewResponse:
     """Preview a report with its errors; on POST, send it."""
-    own = _opened(initiative_id, to_write=True)
-    here = {"initiative_id": initiative_id, "number": number}
-    if _closed(own, number):
-        return redirect_to("reports.report", **here)
-    form = ActForm()
-    if form.validate_on_submit() and _does(
-        form, services.send, own, number, version=form.expected_version
+    schedule = _get_schedule_or_404(initiative_id, to_write=True)
+    url_args = {"initiative_id": initiative_id, "number": number}
+    if _get_write_blocker(schedule, number):
+        return redirect_to("reports.report", **url_args)
+    form = ReportActionForm()
+    if form.validate_on_submit() and _run_report_service(
+        form, services.send_report, schedule, number, version=form.expected_version
     ):
         return flash_and_redirect(
-            "Rapporten är inskickad och diarieförd.", "reports.report", **here
+            "Rapporten är inskickad och diarieförd.", "reports.report", **url_args
         )
     session, today = db.session(), clock.today()
-    sheet, head = build_sheet(session, own, number), organisation.get_association(session)
-    serial = own.sent[number].number + 1 if number in own.sent else 1
-    form.version.data = _version(own, number)
+    sheet, association = (
+        build_sheet(session, schedule, number),
+        organisation.get_association(session),
+    )
+    serial = schedule.sent[number].number + 1 if number in schedule.sent else 1
+    form.version.data = _get_row_version(schedule, number)
     return form.render(
         "funding/reports/check.html",
-        initiative=own.initiative,
+        initiative=schedule.initiative,
         period=sheet.period,
-        faults=[(one.field, format_error(one)) for one in faults(sheet)],
-        d=documents.report_context(
-            sheet, own.initiative, head, by=require_actor().name, serial=serial, today=today
+        faults=[(error.field, format_error(error)) for error in check_report(sheet)],
+        d=documents.build_report_context(
+            sheet,
+            schedule.initiative,
+            association,
+            by=require_actor().name,
+            serial=serial,
+            today=today,
         ),
         today=today,
     )
@@ -207,13 +228,15 @@ def check(initiative_id: int, number: int) -> ViewResponse:
 @requires(WRITE_REPORT)
 def correct(initiative_id: int, number: int) -> ViewResponse:
     """Begin a correction of a sent report, or cancel it."""
-    own, form = _opened(initiative_id, to_write=True), ActForm()
-    drops = request.form.get("do") == "drop"
-    act = services.drop_correction if drops else services.correct
-    if not _does(form, act, own, number, version=form.expected_version):
-        return _page(own, number, form)
+    schedule, form = _get_schedule_or_404(initiative_id, to_write=True), ReportActionForm()
+    is_cancelling = request.form.get("do") == "drop"
+    service = services.drop_correction if is_cancelling else services.begin_correction
+    if not _run_report_service(form, service, schedule, number, version=form.expected_version):
+        return _render_report_page(schedule, number, form)
     return redirect_to(
-        "reports.report" if drops else "reports.write", initiative_id=initiative_id, number=number
+        "reports.report" if is_cancelling else "reports.write",
+        initiative_id=initiative_id,
+        number=number,
     )
 
 
@@ -221,34 +244,37 @@ def correct(initiative_id: int, number: int) -> ViewResponse:
 @requires(HANDLE_REPORTS)
 def handle(initiative_id: int, number: int) -> ViewResponse:
     """Accept, return or waive a report, or request a waived one again."""
-    own, form = _opened(initiative_id), ActForm()
-    read, why = {"version": form.expected_version}, {"reason": form.reason.data}
-    acts: dict[str, tuple[Callable[..., None], Mapping[str, object], str]] = {
-        "accept": (services.accept, read, "är godkänd"),
-        "return": (services.send_back, {**read, **why}, "är återsänd"),
-        "waive": (services.waive, why, "väntas inte längre"),
-        "ask": (services.ask_again, read, "väntas igen"),
+    schedule, form = _get_schedule_or_404(initiative_id), ReportActionForm()
+    version_args, reason_args = {"version": form.expected_version}, {"reason": form.reason.data}
+    actions: dict[str, tuple[Callable[..., None], Mapping[str, object], str]] = {
+        "accept": (services.accept_report, version_args, "är godkänd"),
+        "return": (services.return_report, {**version_args, **reason_args}, "är återsänd"),
+        "waive": (services.waive_report, reason_args, "väntas inte längre"),
+        "ask": (services.request_waived_report, version_args, "väntas igen"),
     }
-    act, values, done = db.or_404(acts.get(request.form.get("do", "")))
-    if form.validate_on_submit() and _does(form, act, own, number, **values):
+    service, values, outcome_text = db.or_404(actions.get(request.form.get("do", "")))
+    if form.validate_on_submit() and _run_report_service(form, service, schedule, number, **values):
         return flash_and_redirect(
-            f"{own.period(number).name}en om {own.initiative.name} {done}.", "results.index"
+            f"{schedule.period(number).name}en om {schedule.initiative.name} {outcome_text}.",
+            "results.index",
         )
-    return _page(own, number, form)
+    return _render_report_page(schedule, number, form)
 
 
 @pages.post("/mer-tid")
 @requires(HANDLE_REPORTS)
 def extend(initiative_id: int, number: int) -> ViewResponse:
     """Extend a report's deadline."""
-    own, form = _opened(initiative_id), ExtensionForm(prefix=_EXTENSION)
-    if form.validate_on_submit() and _does(
-        form, services.extend_deadline, own, number, day=form.day.data, reason=form.reason.data
+    schedule, form = _get_schedule_or_404(initiative_id), ExtensionForm(prefix=_EXTENSION)
+    if form.validate_on_submit() and _run_report_service(
+        form, services.extend_deadline, schedule, number, day=form.day.data, reason=form.reason.data
     ):
         return flash_and_redirect(
             "Sista dagen är flyttad.", "reports.report", initiative_id=initiative_id, number=number
         )
-    response = make_response(_page(own, number, ActForm(formdata=None), form))
+    response = make_response(
+        _render_report_page(schedule, number, ReportActionForm(formdata=None), form)
+    )
     response.status_code = HTTPStatus.UNPROCESSABLE_ENTITY
     return response
 
@@ -257,5 +283,8 @@ def extend(initiative_id: int, number: int) -> ViewResponse:
 @requires(READ_INITIATIVE)
 def word(initiative_id: int, number: int, serial: int) -> ViewResponse:
     """Download one sent version of a report, as it was registered."""
-    files = {one.number: one.file_version for one in _readable(_opened(initiative_id), number)}
+    files = {
+        version.number: version.file_version
+        for version in _list_readable_versions(_get_schedule_or_404(initiative_id), number)
+    }
     return web.download_stored(db.or_404(files.get(serial)))

@@ -12,12 +12,17 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.register.domain import READ_REGISTER
-from app.funding.figures.domain.showing import number
+from app.funding.figures.domain.display import format_count
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.domain import InitiativePanel
 from app.funding.reports import documents, notifications, queries
 from app.funding.reports.domain import HANDLE_REPORTS, WRITE_REPORT, ReportState, results
-from app.funding.reports.queries import Schedule, SoFar, openly, so_far
+from app.funding.reports.queries import (
+    InitiativeResults,
+    Schedule,
+    compute_initiative_results,
+    compute_public_results,
+)
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.hooks import Task
@@ -29,93 +34,133 @@ if TYPE_CHECKING:
 _RESULTS, _REPORTS = 40, 50  # in the places of the page's own goals and report days
 
 
-def tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+def list_report_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """List the office's reports to review or chase, or an owner's reports to send."""
     if actor.may(HANDLE_REPORTS):
-        late = [
-            one.deadline
-            for own in queries.behind(session, today)
-            for one in own.periods
-            if one.unsent and one.late(today)
+        late_deadlines = [
+            period.deadline
+            for schedule in queries.list_possibly_late_schedules(session, today)
+            for period in schedule.periods
+            if period.unsent and period.is_late(today)
         ]
-        text = "En rapport är sen" if len(late) == 1 else f"{len(late)} rapporter är sena"
-        remind = [Task(text, url_for("results.index"), min(late), others=True)] if late else []
-        return remind + [
+        text = (
+            "En rapport är sen"
+            if len(late_deadlines) == 1
+            else f"{len(late_deadlines)} rapporter är sena"
+        )
+        reminder_tasks = (
+            [Task(text, url_for("results.index"), min(late_deadlines), others=True)]
+            if late_deadlines
+            else []
+        )
+        return reminder_tasks + [
             Task(
                 f"Granska {row.period.name.lower()}en om {name}",
                 url_for("reports.report", initiative_id=row.initiative_id, number=row.number),
             )
-            for row, name in queries.to_review(session)
+            for row, name in queries.list_reports_to_review(session)
         ]
-    own = (
-        initiatives.initiatives(session, actor, everything=False) if actor.may(WRITE_REPORT) else ()
+    own_initiatives = (
+        initiatives.list_initiatives(session, actor, everything=False)
+        if actor.may(WRITE_REPORT)
+        else ()
     )
-    return _to_send(session, actor, queries.schedules(session, own), today) if own else []
+    return (
+        _list_owner_tasks(session, actor, queries.load_schedules(session, own_initiatives), today)
+        if own_initiatives
+        else []
+    )
 
 
-def _writes(session: Session, actor: Actor, found: Initiative) -> bool:
-    return actor.may(WRITE_REPORT, queries.writers(session, found))
+def _can_write(session: Session, actor: Actor, initiative: Initiative) -> bool:
+    return actor.may(WRITE_REPORT, queries.load_writer_access(session, initiative))
 
 
-def _to_send(session: Session, actor: Actor, every: Iterable[Schedule], today: date) -> list[Task]:
-    own = [one for one in every if _writes(session, actor, one.initiative)]
+def _list_owner_tasks(
+    session: Session, actor: Actor, schedules: Iterable[Schedule], today: date
+) -> list[Task]:
+    own_schedules = [
+        schedule for schedule in schedules if _can_write(session, actor, schedule.initiative)
+    ]
     corrections = [
         Task(
-            f"Slutför rättelsen av {period.title.lower()} om {one.initiative.name}",
-            url_for("reports.report", initiative_id=one.initiative.id, number=period.number),
+            f"Slutför rättelsen av {period.title.lower()} om {schedule.initiative.name}",
+            url_for("reports.report", initiative_id=schedule.initiative.id, number=period.number),
         )
-        for one in own
-        for period in one.periods
+        for schedule in own_schedules
+        for period in schedule.periods
         if period.state is ReportState.CORRECTING
     ]
     return corrections + [
-        Task(f"Skicka in {one.thing} om {one.title}", one.place, one.due_on, mine=True)
-        for one in notifications.iter_awaited(session, own, today)
+        Task(
+            f"Skicka in {awaited_report.thing} om {awaited_report.title}",
+            awaited_report.place,
+            awaited_report.due_on,
+            mine=True,
+        )
+        for awaited_report in notifications.iter_awaited(session, own_schedules, today)
     ]
 
 
-def reports_panel(session: Session, found: Initiative, actor: Actor) -> InitiativePanel:
+def build_reports_panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativePanel:
     """Build the panel that lists an initiative's reports with their states."""
-    own, today = queries.schedule(session, found), clock.today()
-    to_do = () if actor.may(HANDLE_REPORTS) else tuple(_to_send(session, actor, [own], today))
+    schedule, today = queries.get_schedule(session, initiative), clock.today()
+    tasks = (
+        ()
+        if actor.may(HANDLE_REPORTS)
+        else tuple(_list_owner_tasks(session, actor, [schedule], today))
+    )
     return InitiativePanel(
-        _REPORTS, "funding/reports/_reports.html", {"periods": own.periods, "today": today}, to_do
+        _REPORTS,
+        "funding/reports/_reports.html",
+        {"periods": schedule.periods, "today": today},
+        tasks,
     )
 
 
-def results_panel(session: Session, found: Initiative, actor: Actor) -> InitiativePanel | None:
+def build_results_panel(
+    session: Session, initiative: Initiative, actor: Actor
+) -> InitiativePanel | None:
     """Build the panel of results since the start; small groups are hidden if secret."""
-    own = queries.schedule(session, found)
-    opens = actor.may(READ_REGISTER) or _writes(session, actor, found)
-    secret = not opens and queries.is_marked(session, found, list(own.sent.values()))
-    least = organisation.get_charter(session).smallest_group if secret else 0
-    return _results(so_far(session, own, own.sent, least=least))
+    schedule = queries.get_schedule(session, initiative)
+    can_read_secret = actor.may(READ_REGISTER) or _can_write(session, actor, initiative)
+    is_secret = not can_read_secret and queries.is_confidential(
+        session, initiative, list(schedule.sent.values())
+    )
+    least = organisation.get_charter(session).smallest_group if is_secret else 0
+    return _build_panel(compute_initiative_results(session, schedule, schedule.sent, least=least))
 
 
-def public_panel(session: Session, found: Initiative) -> InitiativePanel | None:
+def build_public_panel(session: Session, initiative: Initiative) -> InitiativePanel | None:
     """Build the public results panel, without small groups (rule SMALL) or secrets (rule O3)."""
     least = organisation.get_charter(session).smallest_group
-    return _results(openly(session, queries.schedule(session, found), least=least))
+    return _build_panel(
+        compute_public_results(session, queries.get_schedule(session, initiative), least=least)
+    )
 
 
-def _results(found: SoFar | None) -> InitiativePanel | None:
-    if found is None:
+def _build_panel(totals: InitiativeResults | None) -> InitiativePanel | None:
+    if totals is None:
         return None
     # An owner's text about a goal can identify a few people, which no program can detect.
-    shown = {"mal", "varde", "bedomning"} | (
-        set() if found.results.least else {"resultat", "kommentar"}
+    visible_columns = {"mal", "varde", "bedomning"} | (
+        set() if totals.results.least else {"resultat", "kommentar"}
     )
     goals = [
-        {name: sensitive.mask_personal_numbers(row[name]) for name in shown}
-        for row in map(documents.goal_row, found.goals)
+        {name: sensitive.mask_personal_numbers(row[name]) for name in visible_columns}
+        for row in map(documents.build_goal_row, totals.goals)
     ]
-    if found.results.least:
+    if totals.results.least:
         # Reasons for ending reveal health, even in a large group and from one report to the next.
-        found = replace(found, results=replace(found.results, reasons=(), referrers=()))
-    labels = results.COLUMNS | ({"ongoing": "Kvar när insatsen slutade"} if found.final else {})
-    counted = {labels[name]: number(n) for name, n in found.results.whole.items() if n != 0}
+        totals = replace(totals, results=replace(totals.results, reasons=(), referrers=()))
+    labels = results.COLUMNS | ({"ongoing": "Kvar när insatsen slutade"} if totals.final else {})
+    counted = {
+        labels[name]: format_count(count)
+        for name, count in totals.results.whole.items()
+        if count != 0
+    }
     return InitiativePanel(
         _RESULTS,
         "funding/reports/_results.html",
-        {"so_far": found, "goals": goals, "counted": counted},
+        {"so_far": totals, "goals": goals, "counted": counted},
     )

@@ -32,26 +32,31 @@ _QUARTERS = (
 )
 
 
-def _years(every: Sequence[queries.Schedule]) -> list[int]:
-    return sorted({year for own in every for year in queries.years_of(own)}, reverse=True)
-
-
-def _year(every: Sequence[queries.Schedule]) -> int:
-    """Return the year in the URL, or else the latest one with a finished period."""
-    wanted, today = request.args.get("ar", 0, type=int), clock.today()
-    if wanted in _years(every):
-        return wanted
-    over = (
-        one.ends_on.year
-        for own in every
-        for one in own.periods
-        if one.ends_on < today or not one.unsent
+def _list_years(schedules: Sequence[queries.Schedule]) -> list[int]:
+    return sorted(
+        {year for schedule in schedules for year in queries.get_reporting_years(schedule)},
+        reverse=True,
     )
-    return min(max(over, default=today.year), today.year)
 
 
-def _year_nav(every: Sequence[queries.Schedule], endpoint: str) -> list[dict[str, object]]:
-    return year_tabs(_years(every), _year(every), endpoint, "ar")
+def _get_selected_year(schedules: Sequence[queries.Schedule]) -> int:
+    """Return the year in the URL, or else the latest one with a finished period."""
+    requested_year, today = request.args.get("ar", 0, type=int), clock.today()
+    if requested_year in _list_years(schedules):
+        return requested_year
+    reported_years = (
+        period.ends_on.year
+        for schedule in schedules
+        for period in schedule.periods
+        if period.ends_on < today or not period.unsent
+    )
+    return min(max(reported_years, default=today.year), today.year)
+
+
+def _build_year_tabs(
+    schedules: Sequence[queries.Schedule], endpoint: str
+) -> list[dict[str, object]]:
+    return year_tabs(_list_years(schedules), _get_selected_year(schedules), endpoint, "ar")
 
 
 @pages.get("")
@@ -59,43 +64,44 @@ def _year_nav(every: Sequence[queries.Schedule], endpoint: str) -> list[dict[str
 def index() -> ViewResponse:
     """Show each initiative's reports by quarter, and what the office must review or chase."""
     session, today = db.session(), clock.today()
-    every, handles = queries.every_schedule(session), require_actor().may(HANDLE_REPORTS)
-    year = _year(every)
+    schedules, handles = queries.list_all_schedules(session), require_actor().may(HANDLE_REPORTS)
+    year = _get_selected_year(schedules)
     rows = [
         (
-            own.initiative,
+            schedule.initiative,
             [
-                (_QUARTERS[(one.ends_on.month - 1) // 3], one)
-                for one in own.periods
-                if one.ends_on.year == year
+                (_QUARTERS[(period.ends_on.month - 1) // 3], period)
+                for period in schedule.periods
+                if period.ends_on.year == year
             ],
         )
-        for own in every
+        for schedule in schedules
     ]
     filled = {quarter for _, cells in rows for quarter, _ in cells}
     awaited = sorted(
-        iter_awaited(session, every if handles else (), today), key=lambda one: one.due_on
+        iter_awaited(session, schedules if handles else (), today), key=lambda report: report.due_on
     )
     reminded = sent_reminders.map_last_reminder_days(session)
     awaited_ids = {report.subject.id for report in awaited}
     recipients = queries.list_recipients(
-        session, [own.initiative for own in every if own.initiative.id in awaited_ids]
+        session,
+        [schedule.initiative for schedule in schedules if schedule.initiative.id in awaited_ids],
     )
     unreachable = {report.key for report in awaited if not recipients[report.subject.id]}
     return render_template(
         "funding/reports/index.html",
         year=year,
-        years=_year_nav(every, "results.index"),
-        columns=[one for one in _QUARTERS if one in filled],
+        years=_build_year_tabs(schedules, "results.index"),
+        columns=[quarter for quarter in _QUARTERS if quarter in filled],
         rows=[row for row in rows if row[1]],
-        to_review=queries.to_review(session) if handles else (),
+        to_review=queries.list_reports_to_review(session) if handles else (),
         awaited=awaited,
         reminded=reminded,
         unreachable=unreachable,
         to_remind=[
-            one.subject.id
-            for one in awaited
-            if reminded.get(one.key) != today and one.key not in unreachable
+            report.subject.id
+            for report in awaited
+            if reminded.get(report.key) != today and report.key not in unreachable
         ],
         handles=handles,
         today=today,
@@ -106,34 +112,40 @@ def index() -> ViewResponse:
 @requires(HANDLE_REPORTS)
 def remind() -> ViewResponse:
     """Remind the owners of some initiatives now."""
-    keys = [("initiative", one) for one in request.form.getlist("insats", type=int)]
+    keys = [
+        ("initiative", initiative_id) for initiative_id in request.form.getlist("insats", type=int)
+    ]
     try:
         with db.transaction() as session:
-            letters = reminders.send_reminders(session, actor=require_actor(), keys=keys)
+            email_count = reminders.send_reminders(session, actor=require_actor(), keys=keys)
     except DomainError as error:
         flash(format_error(error), "error")
         return redirect_to("results.index")
     return flash_and_redirect(
-        pluralize(letters, "Ett meddelande är skickat.", "meddelanden är skickade."),
+        pluralize(email_count, "Ett meddelande är skickat.", "meddelanden är skickade."),
         "results.index",
     )
 
 
-def _situation(every: Sequence[queries.Schedule], *, exact: bool = False) -> queries.Situation:
+def _load_situation(
+    schedules: Sequence[queries.Schedule], *, exact: bool = False
+) -> queries.Situation:
     """Load the selected year's overview, hiding small groups unless ``exact`` (rule SMALL).
 
     Files are passed on, so they hide small groups from everybody.
     """
     session = db.session()
     least = 0 if exact else organisation.get_charter(session).smallest_group
-    return queries.situation(session, every, year=_year(every), today=clock.today(), least=least)
+    return queries.load_situation(
+        session, schedules, year=_get_selected_year(schedules), today=clock.today(), least=least
+    )
 
 
-def _context(found: queries.Situation) -> documents.Context:
+def _build_context(overview: queries.Situation) -> documents.Context:
     session = db.session()
-    head, body = organisation.get_association(session), organisation.get_board(session).name
-    return documents.situation_context(
-        found, read_year(session, found.year), head, body=body, today=clock.today()
+    association, body = organisation.get_association(session), organisation.get_board(session).name
+    return documents.build_situation_context(
+        overview, read_year(session, overview.year), association, body=body, today=clock.today()
     )
 
 
@@ -141,15 +153,18 @@ def _context(found: queries.Situation) -> documents.Context:
 @requires(SEE_ALL)
 def situation() -> ViewResponse:
     """Show the year's overview of all initiatives (Läget i insatserna)."""
-    every, handles = queries.every_schedule(db.session()), require_actor().may(HANDLE_REPORTS)
-    found = _situation(every, exact=handles)
+    schedules, handles = (
+        queries.list_all_schedules(db.session()),
+        require_actor().may(HANDLE_REPORTS),
+    )
+    overview = _load_situation(schedules, exact=handles)
     return render_template(
         "funding/reports/situation.html",
-        situation=found,
-        d=_context(found),
-        charts=found.results.charts,
+        situation=overview,
+        d=_build_context(overview),
+        charts=overview.results.charts,
         columns=documents.PARTICIPANTS,
-        years=_year_nav(every, "results.situation"),
+        years=_build_year_tabs(schedules, "results.situation"),
         handles=handles,
     )
 
@@ -158,25 +173,29 @@ def situation() -> ViewResponse:
 @requires(SEE_ALL)
 def word() -> ViewResponse:
     """Download the year's overview (Läget i insatserna) in Word, for the board."""
-    context = _context(_situation(queries.every_schedule(db.session())))
-    made = files.render_document(db.session(), LAGET, context)
-    return download(made.content, filename=documents.filename(context["rubrik"]), media_type=DOCX)
+    context = _build_context(_load_situation(queries.list_all_schedules(db.session())))
+    rendered = files.render_document(db.session(), LAGET, context)
+    return download(
+        rendered.content, filename=documents.build_filename(context["rubrik"]), media_type=DOCX
+    )
 
 
-def _workbook(title: str, table: Iterable[Row]) -> ViewResponse:
-    head, *rows = table
-    content = to_xlsx(title, [str(one) for one in head], rows, made_on=clock.today())
-    return download(content, filename=documents.filename(title, "xlsx"), media_type=XLSX_MIMETYPE)
+def _download_workbook(title: str, table: Iterable[Row]) -> ViewResponse:
+    headings, *rows = table
+    content = to_xlsx(title, [str(heading) for heading in headings], rows, made_on=clock.today())
+    return download(
+        content, filename=documents.build_filename(title, "xlsx"), media_type=XLSX_MIMETYPE
+    )
 
 
 @pages.get("/laget.xlsx")
 @requires(SEE_ALL)
 def excel() -> ViewResponse:
     """Download the year's overview in Excel, a row per initiative."""
-    found = _situation(queries.every_schedule(db.session()))
-    return _workbook(
-        f"Insatsuppföljning {found.year}",
-        documents.situation_table(found, read_year(db.session(), found.year)),
+    overview = _load_situation(queries.list_all_schedules(db.session()))
+    return _download_workbook(
+        f"Insatsuppföljning {overview.year}",
+        documents.iter_situation_rows(overview, read_year(db.session(), overview.year)),
     )
 
 
@@ -184,8 +203,10 @@ def excel() -> ViewResponse:
 @requires(SEE_ALL)
 def charts() -> ViewResponse:
     """Download the data of the overview's charts in Excel."""
-    found = _situation(queries.every_schedule(db.session()))
-    return _workbook(f"Orsaker och remittenter {found.year}", documents.charts_table(found))
+    overview = _load_situation(queries.list_all_schedules(db.session()))
+    return _download_workbook(
+        f"Orsaker och remittenter {overview.year}", documents.iter_chart_rows(overview)
+    )
 
 
 @pages.get("/siffror.xlsx")
@@ -193,8 +214,11 @@ def charts() -> ViewResponse:
 def every_figure() -> ViewResponse:
     """Download every figure of all years in Excel, with nothing hidden; for the office."""
     session = db.session()
-    every = queries.every_schedule(session)
-    counts = figures.counts(session, [one.batch_id for own in every for one in own.sent.values()])
-    return _workbook(
-        "Alla siffror", documents.figures_table(every, counts, figures.choices(session))
+    schedules = queries.list_all_schedules(session)
+    counts = figures.map_counts_by_batch(
+        session, [version.batch_id for schedule in schedules for version in schedule.sent.values()]
+    )
+    return _download_workbook(
+        "Alla siffror",
+        documents.iter_figure_rows(schedules, counts, figures.list_breakdown_choices(session)),
     )

@@ -170,7 +170,7 @@ class Ruling:
     @property
     def by_year(self) -> dict[int, int]:
         """Return öre by calendar year, years without money left out."""
-        return _sums((year, ore) for (year, _), ore in sorted(self.amounts.items()))
+        return _sum_nonzero((year, ore) for (year, _), ore in sorted(self.amounts.items()))
 
     @property
     def divides_amount(self) -> bool:
@@ -180,14 +180,16 @@ class Ruling:
     @property
     def by_line(self) -> dict[int, int]:
         """Return öre by line."""
-        return _sums((position, ore) for (_, position), ore in sorted(self.amounts.items()))
+        return _sum_nonzero((position, ore) for (_, position), ore in sorted(self.amounts.items()))
 
 
-def _sums(pairs: Iterable[tuple[int, int]]) -> dict[int, int]:
+def _sum_nonzero(pairs: Iterable[tuple[int, int]]) -> dict[int, int]:
     return {key: ore for key, ore in money.sum_by_key(pairs).items() if ore}
 
 
-def applied_lines(budget: ApplicationBudget, *, in_one: bool = False) -> tuple[AppliedLine, ...]:
+def build_applied_lines(
+    budget: ApplicationBudget, *, in_one: bool = False
+) -> tuple[AppliedLine, ...]:
     """Split the amount applied for into lines by cost, as far as the budget allows.
 
     Costs that name the association as payer are their own lines; the remainder is its share of the
@@ -195,16 +197,28 @@ def applied_lines(budget: ApplicationBudget, *, in_one: bool = False) -> tuple[A
     in any year, or with ``in_one``.
     """
     applied = {year: ore for year, ore in sorted(budget.applied.items()) if ore}
-    own = _own_lines(budget)
-    summed = _sums((year, ore) for line in own for year, ore in line.years.items())
-    if in_one or not summed or any(ore > applied.get(year, 0) for year, ore in summed.items()):
+    own_lines = _build_association_lines(budget)
+    own_by_year = _sum_nonzero(
+        (year, ore) for line in own_lines for year, ore in line.years.items()
+    )
+    if (
+        in_one
+        or not own_by_year
+        or any(ore > applied.get(year, 0) for year, ore in own_by_year.items())
+    ):
         return (AppliedLine(0, WHOLE_AMOUNT, applied),)
-    rest = _sums((year, ore - summed.get(year, 0)) for year, ore in applied.items())
-    return (*own, AppliedLine(SHARED, _shared(budget), rest)) if rest else own
+    remainder = _sum_nonzero(
+        (year, ore - own_by_year.get(year, 0)) for year, ore in applied.items()
+    )
+    return (
+        (*own_lines, AppliedLine(SHARED, _get_shared_costs_label(budget), remainder))
+        if remainder
+        else own_lines
+    )
 
 
-def _own_lines(budget: ApplicationBudget) -> tuple[AppliedLine, ...]:
-    own = [
+def _build_association_lines(budget: ApplicationBudget) -> tuple[AppliedLine, ...]:
+    association_costs = [
         cost
         for cost in budget.costs
         if cost.total and (cost.financier == ASSOCIATION or budget.is_all_ours)
@@ -215,47 +229,49 @@ def _own_lines(budget: ApplicationBudget) -> tuple[AppliedLine, ...]:
             cost.words,
             {int(year): ore for year, ore in cost.amounts.items() if year.isdigit() and ore},
         )
-        for position, cost in enumerate(own, start=1)
+        for position, cost in enumerate(association_costs, start=1)
     )
 
 
-def _shared(budget: ApplicationBudget) -> str:
+def _get_shared_costs_label(budget: ApplicationBudget) -> str:
     """Return the label for the costs paid together: the cost's own if there is only one."""
     shared = [cost for cost in budget.costs if cost.financier == TOGETHER and cost.total]
     return shared[0].words if len(shared) == 1 else SHARED_COSTS
 
 
-def changed_lines(moved: Mapping[Line, int]) -> tuple[AppliedLine, ...]:
+def build_change_lines(moved: Mapping[Line, int]) -> tuple[AppliedLine, ...]:
     """Build the lines that a change applies for: the differences only (rule CHANGE)."""
     years: dict[str, dict[int, int]] = {}
     for (text, year), ore in moved.items():
         years.setdefault(text, {})[year] = ore
-    return tuple(AppliedLine(at, *line) for at, line in enumerate(years.items(), start=1))
+    return tuple(
+        AppliedLine(position, *line) for position, line in enumerate(years.items(), start=1)
+    )
 
 
-def can_be_parted(lines: Iterable[AppliedLine]) -> bool:
+def can_be_granted_in_part(lines: Iterable[AppliedLine]) -> bool:
     """Return whether every amount is positive; part of a move or of nothing is meaningless."""
-    return min(in_full(lines).values(), default=0) > 0
+    return min(get_full_amounts(lines).values(), default=0) > 0
 
 
-def in_full(lines: Iterable[AppliedLine]) -> dict[Cell, int]:
+def get_full_amounts(lines: Iterable[AppliedLine]) -> dict[Cell, int]:
     """Return the amounts that grant everything that is applied for."""
     return {(year, line.position): ore for line in lines for year, ore in line.years.items()}
 
 
-def cell_errors(lines: Iterable[AppliedLine], amounts: Amounts) -> dict[Cell, DomainError]:
+def check_amounts(lines: Iterable[AppliedLine], amounts: Amounts) -> dict[Cell, DomainError]:
     """Return an error for each amount that is negative or above the applied (rule PART)."""
-    applied = in_full(lines)
+    applied = get_full_amounts(lines)
     return {
         cell: DomainError(
-            wrong, field=cell_name(*cell), applied=format_kronor(applied.get(cell, 0))
+            code, field=get_cell_field_name(*cell), applied=format_kronor(applied.get(cell, 0))
         )
         for cell, ore in amounts.items()
-        if (wrong := _wrong(ore, applied.get(cell, 0)))
+        if (code := _get_amount_error_code(ore, applied.get(cell, 0)))
     }
 
 
-def _wrong(ore: int, applied: int) -> str | None:
+def _get_amount_error_code(ore: int, applied: int) -> str | None:
     if ore < 0:
         return "grant.negative"
     if ore and not applied:
@@ -263,42 +279,42 @@ def _wrong(ore: int, applied: int) -> str | None:
     return "grant.above_applied" if ore > applied else None
 
 
-def cell_name(year: int, position: int) -> str:
+def get_cell_field_name(year: int, position: int) -> str:
     """Return the name of the form field of one amount."""
     return f"ore_{year}_{position}"
 
 
-def check_ruling(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> None:
+def validate_ruling(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> None:
     """Refuse a ruling that lacks what its kind requires (rules PART, A5).
 
     Raises:
         DomainError: on the field that is wrong, the first amount first.
     """
     if ruling.kind is DecisionKind.GRANT_IN_PART:
-        _check_in_part(ruling, lines)
+        _validate_partial_grant(ruling, lines)
     if ruling.kind is DecisionKind.REJECT and not ruling.reasons:
         raise DomainError("grant.no_reasons", field="reasons")  # rule A5
     if ruling.kind is DecisionKind.REFER_BACK and not ruling.refer_to:
         raise DomainError("grant.no_refer_to", field="refer_to")
 
 
-def _check_in_part(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> None:
-    if not can_be_parted(lines):
+def _validate_partial_grant(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> None:
+    if not can_be_granted_in_part(lines):
         raise DomainError("change.whole", field="kind")
-    for error in cell_errors(lines, ruling.amounts).values():
+    for error in check_amounts(lines, ruling.amounts).values():
         raise error
     if not ruling.total:
         raise DomainError("grant.nothing", field="kind")
-    if ruling.total >= sum(in_full(lines).values()):
+    if ruling.total >= sum(get_full_amounts(lines).values()):
         raise DomainError("grant.not_less", field="kind")
 
 
-def tidied(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> Ruling:
+def normalise_ruling(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> Ruling:
     """Drop the fields that a ruling's kind does not use, and fill in a full grant."""
     kind = ruling.kind
     amounts: Amounts = {}
     if kind is DecisionKind.GRANT:
-        amounts = in_full(lines)
+        amounts = get_full_amounts(lines)
     elif kind is DecisionKind.GRANT_IN_PART:
         amounts = {cell: ore for cell, ore in sorted(ruling.amounts.items()) if ore}
     return Ruling(
@@ -337,14 +353,18 @@ class Matter:
         return self.ends_on if self.change and self.change.before.ends_on != self.ends_on else None
 
 
-def granted_after(
+def compute_grant_after(
     change: Change, matter: Matter, ruling: Ruling, lines: Sequence[AppliedLine]
 ) -> Grant:
     """Compute the grant that results when a ruling grants a change, fully or in part."""
     texts = {line.position: line.text for line in lines}
     # A proposal from before a completion may have lines that are no longer asked for.
-    amounts = in_full(lines) if ruling.kind is DecisionKind.GRANT else ruling.amounts
-    moved = {(texts[at], year): ore for (year, at), ore in amounts.items() if at in texts}
+    amounts = get_full_amounts(lines) if ruling.kind is DecisionKind.GRANT else ruling.amounts
+    moved = {
+        (texts[position], year): ore
+        for (year, position), ore in amounts.items()
+        if position in texts
+    }
     return replace(
         change.before.plus(moved),
         owner=matter.organisation,
@@ -354,7 +374,7 @@ def granted_after(
     )
 
 
-def with_end(ruling: Ruling, matter: Matter, *, attested: bool = False) -> Ruling:
+def normalise_end_date(ruling: Ruling, matter: Matter, *, attested: bool = False) -> Ruling:
     """Validate a ruling's end date, and keep it only if it differs from the requested one.
 
     An ``attested`` § is accepted even if it grants money after its end.
@@ -365,129 +385,148 @@ def with_end(ruling: Ruling, matter: Matter, *, attested: bool = False) -> Rulin
     if matter.change is None or matter.new_end is None or ruling.kind not in GRANTING:
         return replace(ruling, ends_on=None)
     before, chosen = matter.change.before, ruling.ends_on or matter.new_end
-    first = max(min(before.ends_on, matter.new_end), matter.starts_on or date.min)
-    last = max(before.ends_on, matter.new_end)
-    if not first <= chosen <= last:
-        raise DomainError("grant.end_outside", field="ends_on", first=first, last=last)
-    late = [year for year, ore in ruling.by_year.items() if ore > 0 and year > chosen.year]
-    if late and not attested:
-        raise DomainError("grant.after_end", field="ends_on", year=late[0])
+    earliest = max(min(before.ends_on, matter.new_end), matter.starts_on or date.min)
+    latest = max(before.ends_on, matter.new_end)
+    if not earliest <= chosen <= latest:
+        raise DomainError("grant.end_outside", field="ends_on", first=earliest, last=latest)
+    years_after_end = [
+        year for year, ore in ruling.by_year.items() if ore > 0 and year > chosen.year
+    ]
+    if years_after_end and not attested:
+        raise DomainError("grant.after_end", field="ends_on", year=years_after_end[0])
     return replace(ruling, ends_on=None if chosen == matter.new_end else chosen)
 
 
-def clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine] = ()) -> tuple[str, ...]:
+def build_clauses(
+    ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine] = ()
+) -> tuple[str, ...]:
     """Word a ruling as att-satser for the agenda and the minutes."""
     if matter.change and ruling.kind in GRANTING:
-        after = granted_after(matter.change, matter, ruling, lines)
+        after = compute_grant_after(matter.change, matter, ruling, lines)
         in_part = ruling.kind is DecisionKind.GRANT_IN_PART or ruling.ends_on
-        rest = ["i övrigt avslå ansökan"] if in_part else []
-        return (*_change(matter.change, after, matter.name), *rest, *_conditions(ruling))
+        rejection = ["i övrigt avslå ansökan"] if in_part else []
+        return (
+            *_iter_change_clauses(matter.change, after, matter.name),
+            *rejection,
+            *_iter_condition_clauses(ruling),
+        )
     writers = {
-        DecisionKind.GRANT: _grant,
-        DecisionKind.GRANT_IN_PART: _grant_in_part,
-        DecisionKind.REJECT: _reject,
-        DecisionKind.REFER_BACK: _refer_back,
-        DecisionKind.TABLE: _table,
+        DecisionKind.GRANT: _iter_grant_clauses,
+        DecisionKind.GRANT_IN_PART: _iter_partial_grant_clauses,
+        DecisionKind.REJECT: _iter_reject_clauses,
+        DecisionKind.REFER_BACK: _iter_refer_back_clauses,
+        DecisionKind.TABLE: _iter_table_clauses,
     }
     return tuple(writers[ruling.kind](ruling, matter, lines))
 
 
-def _change(change: Change, after: Grant, name: str) -> Iterable[str]:
+def _iter_change_clauses(change: Change, after: Grant, name: str) -> Iterable[str]:
     """Yield self-contained att-satser for a change, each giving the old and new terms."""
-    before, what = change.before, f"insatsen {name}"
+    before, subject = change.before, f"insatsen {name}"
     if change.topic is Topic.CANCEL:
         first = format_day(before.starts_on)
-        yield f"godkänna att {what}, som skulle ha börjat den {first}, ställs in"
+        yield f"godkänna att {subject}, som skulle ha börjat den {first}, ställs in"
     if after.owner_words != before.owner_words:
         yield (
-            f"godkänna {after.owner_words} som huvudman för {what} i stället för "
+            f"godkänna {after.owner_words} som huvudman för {subject} i stället för "
             f"{before.owner_words}"
         )
-    yield from _other_days(before, after, what)
-    more = after.total - before.total
-    if more > 0:
-        yield f"bevilja {after.owner} ytterligare högst {format_kronor(more)} för {what}"
-    if (moved := changes.difference(before, after)) and after.lines:
-        yield f"ändra beloppen för {what}: " + join_words(
+    yield from _iter_date_change_clauses(before, after, subject)
+    increase = after.total - before.total
+    if increase > 0:
+        yield f"bevilja {after.owner} ytterligare högst {format_kronor(increase)} för {subject}"
+    if (moved := changes.compute_difference(before, after)) and after.lines:
+        yield f"ändra beloppen för {subject}: " + join_words(
             f"{text} {year} från {format_kronor(before.amounts.get((text, year), 0))} till "
             f"{format_kronor(after.amounts.get((text, year), 0))}"
             for text, year in moved
         )
-    if more < 0:
-        yield f"återföra {format_kronor(-more)} till ramen för insatser"
-    if more:
+    if increase < 0:
+        yield f"återföra {format_kronor(-increase)} till ramen för insatser"
+    if increase:
         sums = f"från {format_kronor(before.total)} till {format_kronor(after.total)}"
         yield f"det sammanlagda beviljade beloppet därmed ändras {sums}"
     else:
         yield f"det sammanlagda beviljade beloppet, {format_kronor(before.total)}, är oförändrat"
 
 
-def _other_days(before: Grant, after: Grant, what: str) -> Iterable[str]:
+def _iter_date_change_clauses(before: Grant, after: Grant, subject: str) -> Iterable[str]:
     if after.starts_on != before.starts_on:
         days = f"från den {format_day(before.starts_on)} till den {format_day(after.starts_on)}"
-        yield f"flytta starten för {what} {days}"
+        yield f"flytta starten för {subject} {days}"
     days = f"den {format_day(after.ends_on)} i stället för den {format_day(before.ends_on)}"
     if after.ends_on > before.ends_on:
-        yield f"förlänga {what} så att den slutar {days}"
+        yield f"förlänga {subject} så att den slutar {days}"
     elif after.ends_on < before.ends_on:
-        yield f"avsluta {what} i förtid, {days}"
+        yield f"avsluta {subject} i förtid, {days}"
 
 
-def _grant(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> Iterable[str]:
-    yield from _prolong(matter)
+def _iter_grant_clauses(
+    ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]
+) -> Iterable[str]:
+    yield from _iter_extension_clauses(matter)
     if ruling.total:
         amount = f"medfinansiering med högst {format_kronor(ruling.total)}"
         yield (
             f"bevilja {matter.organisation} {amount} för insatsen {matter.name}"
-            f"{_period(matter)}{_by_year(ruling)}"
+            f"{_format_period(matter)}{_format_yearly_split(ruling)}"
         )
-    yield from _rest(ruling, lines)
+    yield from _iter_allocation_and_conditions(ruling, lines)
 
 
-def _grant_in_part(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> Iterable[str]:
-    yield from _prolong(matter)
+def _iter_partial_grant_clauses(
+    ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]
+) -> Iterable[str]:
+    yield from _iter_extension_clauses(matter)
     yield (
         f"bevilja ansökan från {matter.organisation} om medfinansiering av insatsen {matter.name} "
-        f"till en del, med högst {format_kronor(ruling.total)}{_period(matter)}{_by_year(ruling)}, "
+        "till en del, med högst "
+        f"{format_kronor(ruling.total)}{_format_period(matter)}{_format_yearly_split(ruling)}, "
         "och i övrigt avslå den"
     )
-    yield from _rest(ruling, lines)
+    yield from _iter_allocation_and_conditions(ruling, lines)
 
 
-def _prolong(matter: Matter) -> Iterable[str]:
+def _iter_extension_clauses(matter: Matter) -> Iterable[str]:
     if matter.kind is ApplicationKind.EXTENSION and matter.ends_on:
         yield f"förlänga insatsen {matter.name} till och med den {format_day(matter.ends_on)}"
     elif matter.kind is ApplicationKind.CHANGE:
         yield f"godkänna den sökta ändringen av insatsen {matter.name}"
 
 
-def _rest(ruling: Ruling, lines: Sequence[AppliedLine]) -> Iterable[str]:
+def _iter_allocation_and_conditions(ruling: Ruling, lines: Sequence[AppliedLine]) -> Iterable[str]:
     texts = {line.position: line.text for line in lines}
     shares = [(texts.get(position, ""), ore) for position, ore in ruling.by_line.items()]
     if ruling.divides_amount:
         named = join_words(f"{text} med {format_kronor(ore)}" for text, ore in shares)
         yield f"fördela beloppet på {named}"
-    yield from _conditions(ruling)
+    yield from _iter_condition_clauses(ruling)
 
 
-def _conditions(ruling: Ruling) -> Iterable[str]:
+def _iter_condition_clauses(ruling: Ruling) -> Iterable[str]:
     for condition in ruling.conditions:
         yield CONDITION_LEAD + format_as_subclause(condition)
 
 
-def _reject(ruling: Ruling, matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
-    about = changes.about_words(matter.change.topic if matter.change else None)
-    what = f"avslå ansökan från {matter.applicant} om {about} av insatsen {matter.name}"
-    yield f"{what} {format_reasons_clause(ruling.reasons)}"
+def _iter_reject_clauses(
+    ruling: Ruling, matter: Matter, _lines: Sequence[AppliedLine]
+) -> Iterable[str]:
+    subject_word = changes.get_subject_word(matter.change.topic if matter.change else None)
+    rejection = f"avslå ansökan från {matter.applicant} om {subject_word} av insatsen {matter.name}"
+    yield f"{rejection} {format_reasons_clause(ruling.reasons)}"
 
 
-def _refer_back(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
-    where = format_as_subclause(ruling.refer_to)
-    link = "" if where.startswith(("till ", "för ")) else "för att "
-    yield f"återremittera ärendet {link}{where}"
+def _iter_refer_back_clauses(
+    ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]
+) -> Iterable[str]:
+    purpose = format_as_subclause(ruling.refer_to)
+    link = "" if purpose.startswith(("till ", "för ")) else "för att "
+    yield f"återremittera ärendet {link}{purpose}"
 
 
-def _table(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
+def _iter_table_clauses(
+    ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]
+) -> Iterable[str]:
     when = (
         f"sammanträdet den {format_day(ruling.table_to)}"
         if ruling.table_to
@@ -496,31 +535,38 @@ def _table(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> It
     yield f"bordlägga ärendet till {when}"
 
 
-def asked(matter: Matter, applied_ore: int) -> str:
+def describe_application(matter: Matter, applied_ore: int) -> str:
     """Describe in one Swedish sentence who applies for what."""
     if matter.change:
-        what = changes.TOPIC_WORDS[matter.change.topic].lower()
-        return f"{matter.applicant}, huvudman för insatsen {matter.name}, ansöker om {what}."
+        topic_text = changes.TOPIC_WORDS[matter.change.topic].lower()
+        return f"{matter.applicant}, huvudman för insatsen {matter.name}, ansöker om {topic_text}."
     amount = f"{format_kronor(applied_ore)} i medfinansiering" if applied_ore else "beslut"
     if matter.kind is ApplicationKind.EXTENSION and matter.ends_on:
-        more = f" och om {amount}" if applied_ore else ""
+        amount_suffix = f" och om {amount}" if applied_ore else ""
         return (
             f"{matter.organisation} ansöker om förlängning av insatsen {matter.name} till och med "
-            f"den {format_day(matter.ends_on)}{more}."
+            f"den {format_day(matter.ends_on)}{amount_suffix}."
         )
     if matter.kind is ApplicationKind.CHANGE and not applied_ore:
         return f"{matter.organisation} ansöker om ändring av insatsen {matter.name}."
-    return f"{matter.organisation} ansöker om {amount} för insatsen {matter.name}{_period(matter)}."
+    return (
+        f"{matter.organisation} ansöker om {amount} för insatsen "
+        f"{matter.name}{_format_period(matter)}."
+    )
 
 
-def _period(matter: Matter) -> str:
+def _format_period(matter: Matter) -> str:
     if matter.starts_on is None or matter.ends_on is None:
         return ""
-    first, last = matter.starts_on.year, matter.ends_on.year
-    return f" under {first}" if first == last else f" under perioden {first}–{last}"
+    first_year, last_year = matter.starts_on.year, matter.ends_on.year
+    return (
+        f" under {first_year}"
+        if first_year == last_year
+        else f" under perioden {first_year}–{last_year}"
+    )
 
 
-def _by_year(ruling: Ruling) -> str:
+def _format_yearly_split(ruling: Ruling) -> str:
     years = ruling.by_year
     if len(years) < 2:  # noqa: PLR2004 -- one amount needs no sharing out
         return ""
@@ -538,7 +584,7 @@ OUTCOME_SENTENCES = {
 }
 
 
-def in_short(ruling: Ruling) -> str:
+def summarize_ruling(ruling: Ruling) -> str:
     """Return a ruling in a line: "Bevilja till en del, 300 000 kr"."""
     amount = f", {money.format_kronor(ruling.total)}" if ruling.total else ""
     return f"{DECISION_WORDS[ruling.kind]}{amount}"

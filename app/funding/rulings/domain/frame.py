@@ -60,17 +60,19 @@ class FrameYear:
         return "Räcker inte" if lowest < 0 else ""
 
 
-def frame_years(facts: FrameFacts, *, first: int, years: Iterable[int] = ()) -> list[FrameYear]:
+def compute_frame_years(
+    facts: FrameFacts, *, first: int, years: Iterable[int] = ()
+) -> list[FrameYear]:
     """Compute the frame for this year, the next three, and any further years given.
 
     room = frame − decided − reserved for pending; ``if_agenda`` what is left when all on the
     agenda is granted; ``if_here`` when the application on the page is granted too (rule FRAME).
     """
-    shown = {first + step for step in range(YEARS_SHOWN)} | set(years)
-    return [_year(facts, year) for year in sorted(shown)]
+    shown_years = {first + step for step in range(YEARS_SHOWN)} | set(years)
+    return [_compute_frame_year(facts, year) for year in sorted(shown_years)]
 
 
-def _year(facts: FrameFacts, year: int) -> FrameYear:
+def _compute_frame_year(facts: FrameFacts, year: int) -> FrameYear:
     frame = facts.frames.get(year)
     decided, on_agenda = facts.decided.get(year, 0), facts.on_agenda.get(year, 0)
     waiting = facts.reserved.get(year, 0)
@@ -89,7 +91,7 @@ def _year(facts: FrameFacts, year: int) -> FrameYear:
 
 
 @dataclass(frozen=True, slots=True)
-class YearWith:
+class FrameImpact:
     """One year's remaining frame before and after an application.
 
     What is decided, reserved or on an agenda for others is deducted in both.
@@ -102,20 +104,25 @@ class YearWith:
     warning: str
 
 
-def with_and_without(
-    found: Iterable[FrameYear], *, takes: Mapping[int, int], counted: Mapping[int, int]
-) -> list[YearWith]:
+def compute_frame_impact(
+    frame_rows: Iterable[FrameYear], *, takes: Mapping[int, int], counted: Mapping[int, int]
+) -> list[FrameImpact]:
     """Compute each year's remaining frame before and after an application (rule FRAME).
 
     ``takes`` is the application's öre by year; ``counted`` is the part already deducted in
     ``if_here``.
     """
-    return [_with(one, takes.get(one.year, 0), counted.get(one.year, 0)) for one in found]
+    return [
+        _compute_year_impact(
+            frame_year, takes.get(frame_year.year, 0), counted.get(frame_year.year, 0)
+        )
+        for frame_year in frame_rows
+    ]
 
 
-def _with(one: FrameYear, takes: int, counted: int) -> YearWith:
-    if one.if_here is None:
-        return YearWith(one.year, one.frame, None, None, one.warning)
-    before = one.if_here + counted
+def _compute_year_impact(frame_year: FrameYear, takes: int, counted: int) -> FrameImpact:
+    if frame_year.if_here is None:
+        return FrameImpact(frame_year.year, frame_year.frame, None, None, frame_year.warning)
+    before = frame_year.if_here + counted
     warning = "Överskriden" if before < 0 else "Räcker inte" if before < takes else ""
-    return YearWith(one.year, one.frame, before, before - takes, warning)
+    return FrameImpact(frame_year.year, frame_year.frame, before, before - takes, warning)

@@ -14,14 +14,14 @@ from app.kernel.text.table_writer import Cell, Ore
 CURRENCY = "SEK"
 
 
-def amount_stands(ore: int, text: str) -> bool:
+def is_amount_in_text(ore: int, text: str) -> bool:
     """Return whether a text states an amount, and not just a longer one with its digits."""
-    figures = r"\s?".join(format_kronor(abs(ore), unit=False).split())
-    return not ore or bool(re.search(rf"(?<!\d)(?<!\d\s){figures}(?!\s?\d)", text))
+    digits_pattern = r"\s?".join(format_kronor(abs(ore), unit=False).split())
+    return not ore or bool(re.search(rf"(?<!\d)(?<!\d\s){digits_pattern}(?!\s?\d)", text))
 
 
 @dataclass(frozen=True, slots=True)
-class Granted:
+class PublicGrant:
     """One granted application as the public may see it; it never includes persons.
 
     ``open`` is false for a confidential case, or a name that the minutes mask: then the recipient
@@ -55,7 +55,9 @@ class Granted:
     @property
     def purpose_words(self) -> tuple[str, ...]:
         """Return the purposes in FinsamL 7 § in words (rule F3)."""
-        return tuple(form.PURPOSES[one] for one in self.purposes if one in form.PURPOSES)
+        return tuple(
+            form.PURPOSES[purpose] for purpose in self.purposes if purpose in form.PURPOSES
+        )
 
     @property
     def kind_word(self) -> str:
@@ -95,69 +97,69 @@ CSV_HEAD = (
 )
 
 
-def identifier(organisation_number: str) -> str:
+def format_organisation_id(organisation_number: str) -> str:
     """Format an organisation's identifier: the country code and the ten digits."""
-    digits = "".join(sign for sign in organisation_number if sign.isdigit())
+    digits = "".join(character for character in organisation_number if character.isdigit())
     return f"SE-{digits}" if digits else ""
 
 
-def grant_identifier(funder: Funder, number: str) -> str:
+def format_grant_id(funder: Funder, number: str) -> str:
     """Format a grant's identifier, which is the same in every publication."""
-    return f"{identifier(funder.organisation_number)}-{number}"
+    return f"{format_organisation_id(funder.organisation_number)}-{number}"
 
 
-def csv_row(one: Granted, funder: Funder) -> tuple[Cell, ...]:
+def build_csv_row(grant: PublicGrant, funder: Funder) -> tuple[Cell, ...]:
     """Build one grant's row, in the order of ``CSV_HEAD``."""
     return (
-        grant_identifier(funder, one.number),
-        one.name,
-        one.summary,
+        format_grant_id(funder, grant.number),
+        grant.name,
+        grant.summary,
         CURRENCY,
-        *(None if ore is None else Ore(ore) for ore in (one.applied_ore, one.granted_ore)),
-        one.decided_on,
-        one.starts_on,
-        one.ends_on,
-        identifier(one.organisation_number),
-        one.organisation,
-        identifier(funder.organisation_number),
+        *(None if ore is None else Ore(ore) for ore in (grant.applied_ore, grant.granted_ore)),
+        grant.decided_on,
+        grant.starts_on,
+        grant.ends_on,
+        format_organisation_id(grant.organisation_number),
+        grant.organisation,
+        format_organisation_id(funder.organisation_number),
         funder.name,
-        ", ".join(one.municipalities),
-        one.kind_word,
+        ", ".join(grant.municipalities),
+        grant.kind_word,
     )
 
 
-def as_360giving(rows: Iterable[Granted], funder: Funder) -> dict[str, Any]:
+def as_360giving(rows: Iterable[PublicGrant], funder: Funder) -> dict[str, Any]:
     """Return the package of grants in the standard's JSON form; amounts are kronor."""
-    return {"grants": [_grant(one, funder) for one in rows]}
+    return {"grants": [_build_grant_json(grant, funder) for grant in rows]}
 
 
-def _grant(one: Granted, funder: Funder) -> dict[str, Any]:
+def _build_grant_json(grant: PublicGrant, funder: Funder) -> dict[str, Any]:
     return {
-        "id": grant_identifier(funder, one.number),
-        "title": one.name,
-        "description": one.summary,
+        "id": format_grant_id(funder, grant.number),
+        "title": grant.name,
+        "description": grant.summary,
         "currency": CURRENCY,
-        "amountAppliedFor": _number(one.applied_ore),
-        "amountAwarded": _number(one.granted_ore),
-        "awardDate": one.decided_on.isoformat(),
-        "plannedDates": [_dates(one)],
+        "amountAppliedFor": _to_json_kronor(grant.applied_ore),
+        "amountAwarded": _to_json_kronor(grant.granted_ore),
+        "awardDate": grant.decided_on.isoformat(),
+        "plannedDates": [_build_planned_dates(grant)],
         "recipientOrganization": [
-            {"id": identifier(one.organisation_number), "name": one.organisation}
+            {"id": format_organisation_id(grant.organisation_number), "name": grant.organisation}
         ],
         "fundingOrganization": [
-            {"id": identifier(funder.organisation_number), "name": funder.name}
+            {"id": format_organisation_id(funder.organisation_number), "name": funder.name}
         ],
-        "beneficiaryLocation": [{"name": name} for name in one.municipalities],
-        "grantProgramme": [{"title": one.kind_word}],
+        "beneficiaryLocation": [{"name": name} for name in grant.municipalities],
+        "grantProgramme": [{"title": grant.kind_word}],
     }
 
 
-def _dates(one: Granted) -> dict[str, str]:
-    days = {"startDate": one.starts_on, "endDate": one.ends_on}
+def _build_planned_dates(grant: PublicGrant) -> dict[str, str]:
+    days = {"startDate": grant.starts_on, "endDate": grant.ends_on}
     return {name: day.isoformat() for name, day in days.items() if day}
 
 
-def _number(ore: int | None) -> int | float | None:
+def _to_json_kronor(ore: int | None) -> int | float | None:
     """Write kronor as JSON has numbers: whole where there are no öre."""
     if ore is None:
         return None

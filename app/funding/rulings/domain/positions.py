@@ -4,8 +4,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from app.funding.applications.domain import DecisionKind, Stance
-from app.funding.applications.domain.opinions import position_sentence
-from app.funding.rulings.domain import AppliedLine, Ruling, in_full
+from app.funding.applications.domain.opinions import describe_position
+from app.funding.rulings.domain import AppliedLine, Ruling, get_full_amounts
 
 _KINDS = {
     Stance.GRANT: DecisionKind.GRANT,
@@ -26,7 +26,7 @@ class Position:
 
     @property
     def sentence(self) -> str:
-        return position_sentence(self.group, self.stance, self.ore)
+        return describe_position(self.group, self.stance, self.ore)
 
     def differs_from(self, ruling: Ruling) -> bool:
         """Compare the verdict and the total, which is all that a position holds as facts."""
@@ -35,7 +35,7 @@ class Position:
 
 def draft_proposal(position: Position | None, lines: Sequence[AppliedLine]) -> Ruling:
     """Return what a first proposal starts from. A total is never split over lines or years."""
-    applied = in_full(lines)
+    applied = get_full_amounts(lines)
     if position is None or position.stance is Stance.GRANT:
         return Ruling(DecisionKind.GRANT, applied)
     if position.stance is Stance.REFER_BACK:

@@ -25,16 +25,20 @@ _VERDICTS = {
 _GRANTS = (Verdict.ADOPT,)
 
 
-def _cells(lines: Sequence[AppliedLine]) -> dict[domain.Cell, int]:
+def _get_partial_grant_cells(lines: Sequence[AppliedLine]) -> dict[domain.Cell, int]:
     """Return what is applied for in each cell that can be granted in part."""
-    return dict(sorted(domain.in_full(lines).items())) if domain.can_be_parted(lines) else {}
+    return (
+        dict(sorted(domain.get_full_amounts(lines).items()))
+        if domain.can_be_granted_in_part(lines)
+        else {}
+    )
 
 
 def list_fields(matter: Matter, lines: Sequence[AppliedLine]) -> tuple[TermField, ...]:
     texts = {line.position: line.text if len(lines) > 1 else "Belopp" for line in lines}
     amounts = [
         TermField(
-            domain.cell_name(year, position),
+            domain.get_cell_field_name(year, position),
             f"{texts[position]} {year}",
             TermType.MONEY,
             _GRANTS,
@@ -42,7 +46,7 @@ def list_fields(matter: Matter, lines: Sequence[AppliedLine]) -> tuple[TermField
             default=ore,
             row=position,
         )
-        for (year, position), ore in _cells(lines).items()
+        for (year, position), ore in _get_partial_grant_cells(lines).items()
     ]
     if matter.new_end:
         label, default = "Slutdatum som beviljas", matter.new_end.isoformat()
@@ -65,13 +69,13 @@ def from_terms(
 ) -> Ruling:
     """Build a ruling from a §'s terms; amounts other than those applied for grant in part."""
     if verdict is Verdict.TABLE:
-        return Ruling(DecisionKind.TABLE, table_to=_day(terms.get("until")))
+        return Ruling(DecisionKind.TABLE, table_to=_parse_day(terms.get("until")))
     if verdict is Verdict.REFER_BACK:
         return Ruling(DecisionKind.REFER_BACK, refer_to=str(terms.get("reason") or ""))
-    applied = _cells(lines)
-    amounts = {cell: int(terms.get(domain.cell_name(*cell)) or 0) for cell in applied}
+    applied = _get_partial_grant_cells(lines)
+    amounts = {cell: int(terms.get(domain.get_cell_field_name(*cell)) or 0) for cell in applied}
     granted = DecisionKind.GRANT if amounts == applied else DecisionKind.GRANT_IN_PART
-    ends_on = _day(terms.get("ends_on"))
+    ends_on = _parse_day(terms.get("ends_on"))
     ruling = Ruling(
         granted if verdict is Verdict.ADOPT else DecisionKind.REJECT,
         amounts,
@@ -79,34 +83,37 @@ def from_terms(
         reasons=str(terms.get("reasons") or ""),
         ends_on=None if ends_on == matter.new_end else ends_on,
     )
-    return domain.tidied(ruling, tuple(lines))
+    return domain.normalise_ruling(ruling, tuple(lines))
 
 
 def to_matter_ruling(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> MatterRuling:
     verdict = _VERDICTS[ruling.kind]
     terms: dict[str, int | str | None] = {"reasons": ruling.reasons}
     if verdict.postpones:
-        terms = {"reason": ruling.refer_to, "until": _iso(ruling.table_to)}
+        terms = {"reason": ruling.refer_to, "until": _format_day(ruling.table_to)}
     elif verdict is Verdict.ADOPT:
-        terms |= {domain.cell_name(*cell): ruling.amounts.get(cell, 0) for cell in _cells(lines)}
+        terms |= {
+            domain.get_cell_field_name(*cell): ruling.amounts.get(cell, 0)
+            for cell in _get_partial_grant_cells(lines)
+        }
         terms |= {"conditions": "\n".join(ruling.conditions)}
-        terms |= {"ends_on": _iso(ruling.ends_on or matter.new_end)}
-    return MatterRuling(verdict, terms, domain.clauses(ruling, matter, lines))
+        terms |= {"ends_on": _format_day(ruling.ends_on or matter.new_end)}
+    return MatterRuling(verdict, terms, domain.build_clauses(ruling, matter, lines))
 
 
 def summarize(ruling: Ruling, lines: Sequence[AppliedLine]) -> str:
     """Return "Sammanlagt 500 000 kr, 100 000 kr mindre än sökt"; "" where nothing is summed."""
-    applied = sum(_cells(lines).values())
+    applied = sum(_get_partial_grant_cells(lines).values())
     if ruling.kind not in domain.GRANTING or not applied:
         return ""
-    less = applied - ruling.total
-    difference = f"{format_kronor(abs(less))} {'mindre' if less > 0 else 'mer'} än sökt"
-    return f"Sammanlagt {format_kronor(ruling.total)}, {difference if less else 'som sökt'}"
+    shortfall = applied - ruling.total
+    difference = f"{format_kronor(abs(shortfall))} {'mindre' if shortfall > 0 else 'mer'} än sökt"
+    return f"Sammanlagt {format_kronor(ruling.total)}, {difference if shortfall else 'som sökt'}"
 
 
-def _day(term: int | str | None) -> date | None:
+def _parse_day(term: int | str | None) -> date | None:
     return date.fromisoformat(str(term)) if term else None
 
 
-def _iso(day: date | None) -> str | None:
+def _format_day(day: date | None) -> str | None:
     return day.isoformat() if day else None

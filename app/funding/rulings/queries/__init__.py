@@ -12,13 +12,13 @@ from app.association.organisation.models import Body
 from app.association.register.domain.wording import word_as_release_2
 from app.decisions.matters.queries import is_ruled
 from app.funding.applications.domain import DecisionKind, changes, form
-from app.funding.applications.domain.budget import budget_of
+from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.domain.changes import Change, Grant
-from app.funding.applications.domain.form import Content, ShownTable
+from app.funding.applications.domain.form import Content, DisplayTable
 from app.funding.applications.models import Application
-from app.funding.applications.queries import counting_answers, section_row
+from app.funding.applications.queries import find_section_row, get_effective_answers
 from app.funding.rulings import domain, models
-from app.funding.rulings.domain import GRANTING, Ruling, Stage, granted_after
+from app.funding.rulings.domain import GRANTING, Ruling, Stage, compute_grant_after
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.kernel.database import db
 from app.kernel.database.audit_log import AuditEntry
@@ -52,70 +52,76 @@ AWAITS_RULING = ~(
 """Holds for a § of a round that has had no ruling. Earlier releases counted any body's §."""
 
 
-def current_round(session: Session, application_id: int) -> int:
+def get_current_round(session: Session, application_id: int) -> int:
     """Return the round: 1, and one more for each time the board referred it back or tabled it."""
     ended = (
-        one.record_id is not None and one.kind in _ROUND_ENDS
-        for one in rulings(session, application_id)
+        row.record_id is not None and row.kind in _ROUND_ENDS
+        for row in list_rulings(session, application_id)
     )
     return sum(ended) + 1
 
 
-def rulings(session: Session, application_id: int) -> Sequence[ApplicationDecision]:
+def list_rulings(session: Session, application_id: int) -> Sequence[ApplicationDecision]:
     """List every proposal and decision, including superseded ones, latest round first.
 
     A round's proposal comes before its decision. Memoized for pages that only read.
     """
-    asked = (
+    query = (
         select(ApplicationDecision)
         .where(ApplicationDecision.application_id == application_id)
         .options(selectinload(ApplicationDecision.lines))
         .order_by(ApplicationDecision.round.desc(), ApplicationDecision.stage.desc())
         .order_by(ApplicationDecision.id.desc())
     )
-    return db.memoize(session, f"rulings of {application_id}", lambda: session.scalars(asked).all())
+    return db.memoize(session, f"rulings of {application_id}", lambda: session.scalars(query).all())
 
 
-def ruling_row(
+def find_ruling_row(
     session: Session, application_id: int, stage: Stage, number: int = 0
 ) -> ApplicationDecision | None:
     """Return the proposal or the decision of a round, the present one unless it is given."""
-    wanted = (number or current_round(session, application_id), stage)
-    found = (one for one in rulings(session, application_id) if (one.round, one.stage) == wanted)
-    return next(found, None)
+    round_and_stage = (number or get_current_round(session, application_id), stage)
+    matches = (
+        row
+        for row in list_rulings(session, application_id)
+        if (row.round, row.stage) == round_and_stage
+    )
+    return next(matches, None)
 
 
-def proposal(session: Session, application_id: int) -> ApplicationDecision | None:
+def find_proposal(session: Session, application_id: int) -> ApplicationDecision | None:
     """Return the office's proposal of the present round, or None."""
-    return ruling_row(session, application_id, Stage.PROPOSAL)
+    return find_ruling_row(session, application_id, Stage.PROPOSAL)
 
 
-def decision(session: Session, application_id: int) -> ApplicationDecision | None:
+def find_decision(session: Session, application_id: int) -> ApplicationDecision | None:
     """Return what the board decided in the present round, or None; see ``record_id`` for effect."""
-    return ruling_row(session, application_id, Stage.DECISION)
+    return find_ruling_row(session, application_id, Stage.DECISION)
 
 
-def board_day(session: Session, application_id: int) -> date | None:
+def find_board_day(session: Session, application_id: int) -> date | None:
     """Return the day of the board's meeting whose agenda the application has been put on."""
-    proposals = (one for one in rulings(session, application_id) if one.stage is Stage.PROPOSAL)
-    return next((one.meeting_on for one in proposals), None)
+    proposals = (
+        row for row in list_rulings(session, application_id) if row.stage is Stage.PROPOSAL
+    )
+    return next((row.meeting_on for row in proposals), None)
 
 
-def latest_in_effect(session: Session, application_id: int) -> ApplicationDecision | None:
+def find_decision_in_effect(session: Session, application_id: int) -> ApplicationDecision | None:
     """Return the latest decision that an attested § carries, or None (rule DEC)."""
-    found = (one for one in rulings(session, application_id) if one.record_id is not None)
-    return next(found, None)
+    in_effect = (row for row in list_rulings(session, application_id) if row.record_id is not None)
+    return next(in_effect, None)
 
 
-def effect(
+def find_decision_with_paragraph(
     session: Session, application_id: int
 ) -> tuple[ApplicationDecision, RecordedDecision] | None:
     """Return the latest decision in effect with the attested § that carries it, or None."""
-    row = latest_in_effect(session, application_id)
-    if row is None:
+    decision_row = find_decision_in_effect(session, application_id)
+    if decision_row is None:
         return None
-    carried = select(RecordedDecision).where(RecordedDecision.record_id == row.record_id)
-    return row, session.scalars(carried).one()
+    query = select(RecordedDecision).where(RecordedDecision.record_id == decision_row.record_id)
+    return decision_row, session.scalars(query).one()
 
 
 def get_clauses(decision: ApplicationDecision, paragraph: RecordedDecision) -> list[str]:
@@ -125,20 +131,20 @@ def get_clauses(decision: ApplicationDecision, paragraph: RecordedDecision) -> l
 
 def find_agreed_decision(session: Session, application_id: int) -> ApplicationDecision | None:
     """Return the decision that the agreement was signed for, or else the one in effect."""
-    superseded = (row for row in rulings(session, application_id) if row.signed_for)
-    return next(superseded, None) or latest_in_effect(session, application_id)
+    superseded = (row for row in list_rulings(session, application_id) if row.signed_for)
+    return next(superseded, None) or find_decision_in_effect(session, application_id)
 
 
 def get_correction(session: Session, application_id: int) -> str:
     """Return the cause of a revision that kept the same §; empty if there is none."""
-    current = latest_in_effect(session, application_id)
-    former_records = {row.former_record_id for row in rulings(session, application_id)}
+    current = find_decision_in_effect(session, application_id)
+    former_records = {row.former_record_id for row in list_rulings(session, application_id)}
     return current.cause if current and current.record_id in former_records else ""
 
 
 def get_cause_since_signing(session: Session, application_id: int) -> str:
     """Return why the decision was revised after its agreement was signed; empty if it was not."""
-    current = latest_in_effect(session, application_id)
+    current = find_decision_in_effect(session, application_id)
     is_agreed = find_agreed_decision(session, application_id) is current
     return "" if current is None or is_agreed else current.cause
 
@@ -157,10 +163,10 @@ def find_ground(session: Session, decision: ApplicationDecision) -> str:
     )
     if entry is None or entry.sentence == _STATED_WITHOUT_GROUND:
         return ""
-    clauses = domain.clauses(
-        ruling_of(decision),
-        matter_of(decision.application),
-        lines_of(session, decision.application_id),
+    clauses = domain.build_clauses(
+        read_ruling(decision),
+        build_matter(decision.application),
+        list_applied_lines(session, decision.application_id),
     )
     is_this_one = entry.details.get("clauses") == list(word_as_release_2(clauses, decision.reasons))
     return f"{entry.actor_name} {entry.sentence}" if is_this_one else ""
@@ -181,7 +187,7 @@ def find_replaced_letter(
     )
 
 
-def ruling_of(row: ApplicationDecision) -> domain.Ruling:
+def read_ruling(row: ApplicationDecision) -> domain.Ruling:
     """Convert a proposal or decision row to a Ruling value."""
     return domain.Ruling(
         kind=row.kind,
@@ -194,66 +200,72 @@ def ruling_of(row: ApplicationDecision) -> domain.Ruling:
     )
 
 
-def matter_of(application: Application) -> domain.Matter:
+def build_matter(application: Application) -> domain.Matter:
     """Build the facts about an application that a ruling's wording names."""
     return db.from_row(domain.Matter, application, change=application.form.change)
 
 
-def lines_of(session: Session, application_id: int) -> tuple[domain.AppliedLine, ...]:
+def list_applied_lines(session: Session, application_id: int) -> tuple[domain.AppliedLine, ...]:
     """Return the lines applied for, with öre by year; memoized."""
     return db.memoize(
-        session, f"lines of {application_id}", lambda: _lines(session, application_id)
+        session, f"lines of {application_id}", lambda: _load_applied_lines(session, application_id)
     )
 
 
-def _lines(session: Session, application_id: int) -> tuple[domain.AppliedLine, ...]:
+def _load_applied_lines(session: Session, application_id: int) -> tuple[domain.AppliedLine, ...]:
     if change := session.get_one(Application, application_id).form.change:
-        after = changes.asked_for(change, counting_answers(session, application_id))
-        return domain.changed_lines(changes.difference(change.before, after))
-    section = section_row(session, application_id, form.BUDGET)
-    budget = budget_of(section.content if section else None)
-    lines = domain.applied_lines(budget)
-    if (lines[-1].position == domain.SHARED or budget.is_all_ours) and _ruled_in_one(
+        after = changes.compute_requested_grant(
+            change, get_effective_answers(session, application_id)
+        )
+        return domain.build_change_lines(changes.compute_difference(change.before, after))
+    section = find_section_row(session, application_id, form.BUDGET)
+    budget = read_budget(section.content if section else None)
+    lines = domain.build_applied_lines(budget)
+    if (lines[-1].position == domain.SHARED or budget.is_all_ours) and _is_ruled_as_one_line(
         session, application_id
     ):
-        return domain.applied_lines(budget, in_one=True)
+        return domain.build_applied_lines(budget, in_one=True)
     return lines
 
 
-def after_change(session: Session, application: Application, change: Change) -> Grant:
+def get_grant_after_change(session: Session, application: Application, change: Change) -> Grant:
     """Return the grant as a change's § leaves it, and as its agreement has or will have it."""
-    row = find_agreed_decision(session, application.id)
-    if row is None:
+    decision_row = find_agreed_decision(session, application.id)
+    if decision_row is None:
         raise RuntimeError(f"The change {application.id} has no decision in effect")
-    lines = lines_of(session, application.id)
-    return domain.granted_after(change, matter_of(application), ruling_of(row), lines)
+    lines = list_applied_lines(session, application.id)
+    return domain.compute_grant_after(
+        change, build_matter(application), read_ruling(decision_row), lines
+    )
 
 
-def _ruled_in_one(session: Session, application_id: int) -> bool:
+def _is_ruled_as_one_line(session: Session, application_id: int) -> bool:
     """Say whether a proposal or a decision already gives the whole amount as one line."""
-    ruled = select(models.GrantLine.id).join(
+    query = select(models.GrantLine.id).join(
         ApplicationDecision, models.GrantLine.decision_id == ApplicationDecision.id
     )
-    ruled = ruled.where(
+    query = query.where(
         ApplicationDecision.application_id == application_id,
         models.GrantLine.position == 0,
         models.GrantLine.text == domain.WHOLE_AMOUNT,
     )
-    return session.scalar(ruled.limit(1)) is not None
+    return session.scalar(query.limit(1)) is not None
 
 
-def recorded_by(session: Session, record_id: int) -> RecordedDecision | None:
+def find_recorded_decision(session: Session, record_id: int) -> RecordedDecision | None:
     """Return the § of a record, or None."""
     return session.scalar(select(RecordedDecision).where(RecordedDecision.record_id == record_id))
 
 
-def waiting_paragraph(session: Session, application: Application) -> RecordedDecision | None:
+def find_paragraph_awaiting_ruling(
+    session: Session, application: Application
+) -> RecordedDecision | None:
     """Return the last attested § of this round that has had no ruling yet."""
     return session.scalar(
         select(RecordedDecision)
         .where(
             RecordedDecision.case_id == application.case_id,
-            RecordedDecision.round == current_round(session, application.id),
+            RecordedDecision.round == get_current_round(session, application.id),
             AWAITS_RULING,
         )
         .order_by(RecordedDecision.id.desc())
@@ -261,7 +273,7 @@ def waiting_paragraph(session: Session, application: Application) -> RecordedDec
     )
 
 
-def letter(session: Session, decision_id: int) -> models.DecisionLetter | None:
+def find_letter(session: Session, decision_id: int) -> models.DecisionLetter | None:
     """Return the letter about a decision, or None."""
     return session.scalar(
         select(models.DecisionLetter)
@@ -270,14 +282,14 @@ def letter(session: Session, decision_id: int) -> models.DecisionLetter | None:
     )
 
 
-def sent_letter(session: Session, application_id: int) -> models.DecisionLetter | None:
+def find_sent_letter(session: Session, application_id: int) -> models.DecisionLetter | None:
     """Return the letter about the latest decision in effect, once it has been sent."""
-    row = latest_in_effect(session, application_id)
-    found = letter(session, row.id) if row else None
-    return found if found and found.sent_at else None
+    decision_row = find_decision_in_effect(session, application_id)
+    decision_letter = find_letter(session, decision_row.id) if decision_row else None
+    return decision_letter if decision_letter and decision_letter.sent_at else None
 
 
-def granted_lines() -> Select[*tuple[Any, ...]]:
+def select_granted_by_year() -> Select[*tuple[Any, ...]]:
     """Select the öre that granting rulings sum to, by year."""
     return (
         select(models.GrantLine.year, func.sum(models.GrantLine.ore))
@@ -291,24 +303,26 @@ def select_granted_years() -> Select[*tuple[int]]:
     return select(models.GrantLine.year).join(ApplicationDecision).where(IN_EFFECT)
 
 
-def by_year(session: Session, statement: Select[*tuple[Any, ...]]) -> dict[int, int]:
+def fetch_ore_by_year(session: Session, statement: Select[*tuple[Any, ...]]) -> dict[int, int]:
     """Run a (year, öre) query into a dict, omitting years without money."""
     return {year: int(ore) for year, ore in session.execute(statement) if ore}
 
 
-def granted_by_year(session: Session, application_ids: Sequence[int]) -> dict[int, int]:
+def sum_granted_by_year(session: Session, application_ids: Sequence[int]) -> dict[int, int]:
     """Sum the öre that attested §§ have granted these applications, by calendar year."""
-    own = granted_lines().where(ApplicationDecision.application_id.in_(application_ids), IN_EFFECT)
-    return by_year(session, own.order_by(models.GrantLine.year))
+    query = select_granted_by_year().where(
+        ApplicationDecision.application_id.in_(application_ids), IN_EFFECT
+    )
+    return fetch_ore_by_year(session, query.order_by(models.GrantLine.year))
 
 
-def comparison(
+def build_comparison(
     session: Session,
     application: Application,
     *,
     ruling: Ruling | None = None,
     content: Content | None = None,
-) -> ShownTable | None:
+) -> DisplayTable | None:
     """Build a change's before/after table: as ruled or granted, or else as applied for.
 
     None for an application that is no change.
@@ -316,11 +330,13 @@ def comparison(
     change = application.form.change
     if change is None:
         return None
-    if ruling is None and (row := latest_in_effect(session, application.id)):
-        ruling = ruling_of(row)
+    if ruling is None and (row := find_decision_in_effect(session, application.id)):
+        ruling = read_ruling(row)
     if ruling and ruling.kind in GRANTING:
-        lines = lines_of(session, application.id)
-        after = granted_after(change, matter_of(application), ruling, lines)
+        lines = list_applied_lines(session, application.id)
+        after = compute_grant_after(change, build_matter(application), ruling, lines)
     else:
-        after = changes.asked_for(change, content or counting_answers(session, application.id))
-    return changes.side_by_side(change, after)
+        after = changes.compute_requested_grant(
+            change, content or get_effective_answers(session, application.id)
+        )
+    return changes.build_comparison_table(change, after)

@@ -16,7 +16,7 @@ from app.funding.ledger.queries import read_grants
 from app.funding.payments import queries as payment_queries
 from app.funding.rulings import queries
 from app.funding.rulings.domain import Ruling, Stage
-from app.funding.rulings.domain.frame import YEARS_SHOWN, FrameFacts, FrameYear, frame_years
+from app.funding.rulings.domain.frame import YEARS_SHOWN, FrameFacts, FrameYear, compute_frame_years
 from app.funding.rulings.models import ApplicationDecision, FundFrame, GrantLine
 from app.kernel.core import clock
 from app.kernel.core.features import Feature
@@ -26,22 +26,22 @@ budgeted: Hook[[Session, int], str] = Hook()
 """Answers with the decision on the budget that gives a year its frame, or nothing (rule FRAME)."""
 
 
-def frames(session: Session) -> Sequence[FundFrame]:
+def list_frames(session: Session) -> Sequence[FundFrame]:
     """Return the frames that have been decided, the latest year first."""
     return session.scalars(select(FundFrame).order_by(FundFrame.year.desc())).all()
 
 
-def frame_of(session: Session, year: int) -> FundFrame | None:
+def find_frame(session: Session, year: int) -> FundFrame | None:
     """Return the frame of a year, or None."""
     return session.get(FundFrame, year)
 
 
-def room(
+def load_frame_years(
     session: Session,
     *,
     application: Application | None = None,
     ruling: Ruling | None = None,
-    also: Iterable[int] = (),
+    extra_years: Iterable[int] = (),
 ) -> list[FrameYear]:
     """Return the frame's remaining room per year, with a ruling's effect (rule FRAME).
 
@@ -51,10 +51,14 @@ def room(
     """
     if application and Feature.MONEY in get_hidden_features(session):
         return []
-    first = clock.today().year
-    years = {*range(first, first + YEARS_SHOWN), *(ruling.by_year if ruling else ()), *also}
-    facts = frame_facts(session, years, application=application, ruling=ruling)
-    return frame_years(facts, first=first, years=years)
+    first_year = clock.today().year
+    years = {
+        *range(first_year, first_year + YEARS_SHOWN),
+        *(ruling.by_year if ruling else ()),
+        *extra_years,
+    }
+    facts = load_frame_facts(session, years, application=application, ruling=ruling)
+    return compute_frame_years(facts, first=first_year, years=years)
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,43 +70,57 @@ class DecidedRow:
     ore: int
 
 
-def decided_for(session: Session, years: Sequence[int]) -> list[DecidedRow]:
+def list_decided_rows(session: Session, years: Sequence[int]) -> list[DecidedRow]:
     """List the decisions behind some years' decided sums, oldest first."""
     entries = read_grants(session, years).list_entries(Measure.GRANTED)
     ids = {entry.application_id for entry in entries}
-    rows = session.scalars(select(Application).where(Application.id.in_(ids)))
-    applications = {application.id: application for application in rows}
+    application_rows = session.scalars(select(Application).where(Application.id.in_(ids)))
+    applications = {application.id: application for application in application_rows}
     return [
         DecidedRow(entry.year, applications[entry.application_id or 0], entry.ore)
         for entry in sorted(entries, key=lambda entry: entry.year)
     ]
 
 
-def takes(session: Session, application: Application, ruling: Ruling) -> dict[int, int]:
+def compute_frame_usage(
+    session: Session, application: Application, ruling: Ruling
+) -> dict[int, int]:
     """Return the öre a ruling would take from each year's frame, or return (rule FRAME)."""
-    found = dict(ruling.by_year)
+    ore_by_year = dict(ruling.by_year)
     if application.extends_id and any(ore < 0 for ore in ruling.amounts.values()):
-        texts = {one.position: one.text for one in queries.lines_of(session, application.id)}
-        lines = {(texts.get(at, ""), year): ore for (year, at), ore in ruling.amounts.items()}
-        returned = payment_queries.already_returned_by_year(session, application.extends_id, lines)
-        found |= {year: found.get(year, 0) + ore for year, ore in returned.items()}
-    return found
+        texts = {
+            line.position: line.text for line in queries.list_applied_lines(session, application.id)
+        }
+        lines = {
+            (texts.get(position, ""), year): ore for (year, position), ore in ruling.amounts.items()
+        }
+        returned = payment_queries.sum_already_returned_by_year(
+            session, application.extends_id, lines
+        )
+        ore_by_year |= {year: ore_by_year.get(year, 0) + ore for year, ore in returned.items()}
+    return ore_by_year
 
 
-def _on_agendas(session: Session) -> dict[int, int]:
+def _sum_proposals_on_agendas(session: Session) -> dict[int, int]:
     """Sum the öre that proposals on agendas would take, recomputing those that give back."""
-    rows = session.execute(_proposed().add_columns(func.min(GrantLine.ore))).all()
-    found = Counter({year: int(ore) for year, ore, _ in rows})
-    if any(least < 0 for *_, least in rows):
-        lowering = _proposed().with_only_columns(GrantLine.decision_id).where(GrantLine.ore < 0)
+    rows = session.execute(_select_proposed_by_year().add_columns(func.min(GrantLine.ore))).all()
+    ore_by_year = Counter({year: int(ore) for year, ore, _ in rows})
+    if any(smallest_line < 0 for *_, smallest_line in rows):
+        lowering = (
+            _select_proposed_by_year()
+            .with_only_columns(GrantLine.decision_id)
+            .where(GrantLine.ore < 0)
+        )
         for decision_id in set(session.scalars(lowering.group_by(GrantLine.decision_id))):
-            row = session.get_one(ApplicationDecision, decision_id)
-            found.update(takes(session, row.application, queries.ruling_of(row)))
-            found.subtract(queries.ruling_of(row).by_year)
-    return {year: ore for year, ore in found.items() if ore}
+            proposal = session.get_one(ApplicationDecision, decision_id)
+            ore_by_year.update(
+                compute_frame_usage(session, proposal.application, queries.read_ruling(proposal))
+            )
+            ore_by_year.subtract(queries.read_ruling(proposal).by_year)
+    return {year: ore for year, ore in ore_by_year.items() if ore}
 
 
-def frame_facts(
+def load_frame_facts(
     session: Session,
     years: Collection[int] | None = None,
     *,
@@ -113,43 +131,43 @@ def frame_facts(
 
     A fifth loads what is reserved for the application on the page.
     """
-    reserved, ledger = _reserved(session), read_grants(session, years)
+    reserved, ledger = _sum_reserved(session), read_grants(session, years)
     here: dict[int, int] = {}
     here_reserved: dict[int, int] = {}
     if application and ruling and application.state in domain.PENDING:
-        here = takes(session, application, ruling)
+        here = compute_frame_usage(session, application, ruling)
         if application.reserved:
-            here_reserved = queries.by_year(
-                session, _applied().where(Application.id == application.id)
+            here_reserved = queries.fetch_ore_by_year(
+                session, _select_reserved_by_year().where(Application.id == application.id)
             )
     return FrameFacts(
-        frames={one.year: one.ore for one in frames(session)},
+        frames={frame.year: frame.ore for frame in list_frames(session)},
         decided={year: ledger.committed(year) for year in ledger.by_year(Measure.GRANTED)},
         reserved=reserved[False],
         reserved_on_agenda=reserved[True],
-        on_agenda=_on_agendas(session),
+        on_agenda=_sum_proposals_on_agendas(session),
         here=here,
         here_reserved=here_reserved,
     )
 
 
-def _reserved(session: Session) -> dict[bool, dict[int, int]]:
+def _sum_reserved(session: Session) -> dict[bool, dict[int, int]]:
     """Return what is reserved by year, for what is on an agenda (True) and for other pending."""
     on_agenda = Application.state == domain.ApplicationState.ON_AGENDA
     rows = session.execute(
-        _applied()
+        _select_reserved_by_year()
         .add_columns(on_agenda)
         .where(Application.state.in_([*domain.PENDING, domain.ApplicationState.ON_AGENDA]))
         .group_by(on_agenda)
     )
-    found: dict[bool, dict[int, int]] = {True: {}, False: {}}
-    for year, ore, listed in rows:
+    reserved_by_placement: dict[bool, dict[int, int]] = {True: {}, False: {}}
+    for year, ore, is_on_agenda in rows:
         if ore:
-            found[bool(listed)][year] = int(ore)
-    return found
+            reserved_by_placement[bool(is_on_agenda)][year] = int(ore)
+    return reserved_by_placement
 
 
-def _applied() -> Select[*tuple[Any, ...]]:
+def _select_reserved_by_year() -> Select[*tuple[Any, ...]]:
     return (
         select(models.AppliedYear.year, func.sum(models.AppliedYear.ore))
         .join(Application, Application.id == models.AppliedYear.application_id)
@@ -158,7 +176,7 @@ def _applied() -> Select[*tuple[Any, ...]]:
     )
 
 
-def _proposed() -> Select[*tuple[Any, ...]]:
+def _select_proposed_by_year() -> Select[*tuple[Any, ...]]:
     """Select the öre by year of each on-agenda application's latest proposal."""
     latest = (
         select(func.max(ApplicationDecision.round))
@@ -167,7 +185,7 @@ def _proposed() -> Select[*tuple[Any, ...]]:
         .scalar_subquery()
     )
     return (
-        queries.granted_lines()
+        queries.select_granted_by_year()
         .join(Application, Application.id == ApplicationDecision.application_id)
         .where(
             Application.state == domain.ApplicationState.ON_AGENDA,

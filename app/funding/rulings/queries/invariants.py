@@ -6,7 +6,7 @@ from sqlalchemy.orm import Session
 
 from app.funding.agreements import queries as agreement_queries
 from app.funding.agreements.domain import AgreementState
-from app.funding.applications.domain.budget import budget_of
+from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.models import Application
 from app.funding.initiatives import queries as initiative_queries
 from app.funding.initiatives.models import Initiative
@@ -23,38 +23,42 @@ def list_money_violations(session: Session, application: Application) -> list[tu
     claim covers the excess. An initiative's findings are listed for each of its applications.
     """
     violations = list(_check_application(session, application))
-    if initiative := initiative_queries.initiative_of(session, application.id):
+    if initiative := initiative_queries.find_initiative_for_application(session, application.id):
         violations += _check_initiative(session, initiative)
     return violations
 
 
 def _check_application(session: Session, application: Application) -> Iterator[tuple[str, str]]:
-    decided = sum(queries.granted_by_year(session, [application.id]).values())
+    decided = sum(queries.sum_granted_by_year(session, [application.id]).values())
     granted = application.granted_ore or 0
     if granted != decided:
         yield "I1", _describe_sums("Ansökan", granted, decided)
-    agreement = agreement_queries.agreement(session, application.id)
+    agreement = agreement_queries.find_agreement(session, application.id)
     if agreement and agreement.state is AgreementState.OFFERED:
         change = application.form.change
         limit = decided + (change.before.total if change else 0)
-        offered = sum(budget_of(agreement.budget).by_period().values())
+        offered = sum(read_budget(agreement.budget).by_period().values())
         if offered > limit:
             yield "I2", _describe_excess("Den skickade överenskommelsen", offered, limit)
 
 
 def _check_initiative(session: Session, initiative: Initiative) -> Iterator[tuple[str, str]]:
-    granted = queries.granted_by_year(session, initiative_queries.application_ids(initiative))
-    account = payment_queries.account(session, initiative)
+    granted = queries.sum_granted_by_year(
+        session, initiative_queries.list_application_ids(initiative)
+    )
+    account = payment_queries.get_account(session, initiative)
     excess = 0
     for year in account.years:
-        agreed = sum(line.agreed for line in account.of(year))
+        agreed = sum(line.agreed for line in account.list_year_lines(year))
         if agreed > granted.get(year, 0):
             yield (
                 "I2",
                 _describe_excess(f"Överenskommelsen för {year}", agreed, granted.get(year, 0)),
             )
-        excess += max(sum(line.taken for line in account.of(year)) - agreed, 0)
-    claimed = sum(claim.outstanding for claim in payment_queries.claims(session, initiative))
+        excess += max(sum(line.taken for line in account.list_year_lines(year)) - agreed, 0)
+    claimed = sum(
+        claim.outstanding for claim in payment_queries.list_outstanding_claims(session, initiative)
+    )
     if excess > claimed:
         uncovered = format_kronor(excess - claimed)
         yield "I2", f"{uncovered} har attesterats utöver överenskommelsen och är inte återkrävt."

@@ -12,7 +12,7 @@ from app.decisions.public_minutes.queries import map_masked_paragraphs
 from app.funding.applications import domain
 from app.funding.applications.models import Application, Submission
 from app.funding.figures.domain.secrecy import UNNAMED
-from app.funding.rulings.domain.open_data import Granted, amount_stands
+from app.funding.rulings.domain.open_data import PublicGrant, is_amount_in_text
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.kernel.database import db
 from app.kernel.text import sensitive
@@ -20,22 +20,22 @@ from app.kernel.text import sensitive
 _GRANTED = Application.outcome.in_(domain.GRANTED) & ~Application.moved_in
 
 
-def years(session: Session) -> list[int]:
+def list_grant_years(session: Session) -> list[int]:
     """Return the years in which anything was granted, the latest first."""
     year = extract("year", Application.decided_on)
     rows = session.scalars(select(year).where(_GRANTED).distinct().order_by(year.desc()))
-    return [int(one) for one in rows]
+    return [int(grant_year) for grant_year in rows]
 
 
-def granted(
+def list_public_grants(
     session: Session, year: int | None = None, *, among: Sequence[int] | None = None
-) -> list[Granted]:
+) -> list[PublicGrant]:
     """List a year's grants, or all, in their public form, the latest first.
 
     Starts from attested decisions, never from drafts: an application without an outcome cannot be
     reached from here (rule DEC). The texts come from the last submission.
     """
-    last = (
+    last_number = (
         select(func.max(Submission.number))
         .where(Submission.application_id == Application.id)
         .correlate(Application)
@@ -56,21 +56,23 @@ def granted(
         .join(Case, Case.id == Application.case_id)
         .join(Submission, Submission.application_id == Application.id)
         .join(RecordedDecision, RecordedDecision.record_id == Application.decision_record_id)
-        .where(_GRANTED, Submission.number == last)
+        .where(_GRANTED, Submission.number == last_number)
         .order_by(Application.decided_on.desc(), Application.id.desc())
     )
     if year is not None:
         statement = statement.where(extract("year", Application.decided_on) == year)
     if among is not None:
         statement = statement.where(Application.id.in_(among))
-    left = _left_to_read(session)
+    masked_texts = _map_masked_texts(session)
     return [
-        _row(
+        _build_public_grant(
             row.Application,
             row.number,
             row.content,
-            is_open=not (row.confidentiality_provision or goes_on_from_marked(row.Application)),
-            left=left,
+            is_open=not (
+                row.confidentiality_provision or extends_confidential_case(row.Application)
+            ),
+            masked_texts=masked_texts,
             body_name=row.body_name,
             cause=row.cause or "",
         )
@@ -78,18 +80,22 @@ def granted(
     ]
 
 
-def unnamed(session: Session) -> set[int]:
+def get_unnamed_application_ids(session: Session) -> set[int]:
     """Return the ids of applications whose name or applicant the minutes mask (rule GDPR)."""
-    left = _left_to_read(session)
-    return {one.id for one in left if not _is_named(one, left)}
+    masked_texts = _map_masked_texts(session)
+    return {
+        application.id
+        for application in masked_texts
+        if not _is_name_public(application, masked_texts)
+    }
 
 
-def masked(session: Session) -> set[int]:
+def get_masked_application_ids(session: Session) -> set[int]:
     """Return the ids of applications whose § is masked; a sum could reveal their amounts."""
-    return {one.id for one in _left_to_read(session)}
+    return {application.id for application in _map_masked_texts(session)}
 
 
-def _left_to_read(session: Session) -> dict[Application, str]:
+def _map_masked_texts(session: Session) -> dict[Application, str]:
     """Map each application decided by a masked § to the masked text of that §.
 
     What was masked in a § stays masked when a later § replaces its decision.
@@ -116,57 +122,67 @@ def _load_masked(session: Session) -> dict[Application, str]:
     }
     decided = select(Application).where(Application.decision_record_id.in_(records))
     return earlier | {
-        one: texts[one.decision_cited]
-        for one in session.scalars(decided)
-        if one.decision_cited in texts
+        application: texts[application.decision_cited]
+        for application in session.scalars(decided)
+        if application.decision_cited in texts
     }
 
 
-def _stands(words: str, application: Application, left: Mapping[Application, str]) -> bool:
+def _is_publishable(
+    text: str, application: Application, masked_texts: Mapping[Application, str]
+) -> bool:
     """Return whether a text may be published: for a masked §, only if it is still in it."""
-    return application not in left or " ".join(words.split()) in " ".join(left[application].split())
-
-
-def _amount(ore: int, application: Application, left: Mapping[Application, str]) -> int | None:
-    return ore if application not in left or amount_stands(ore, left[application]) else None
-
-
-def _is_named(application: Application, left: Mapping[Application, str]) -> bool:
-    own = (application.name, application.organisation)
-    earlier = application.extends if left else None
-    return all(_stands(words, application, left) for words in own) and (
-        earlier is None or _is_named(earlier, left)
+    return application not in masked_texts or " ".join(text.split()) in " ".join(
+        masked_texts[application].split()
     )
 
 
-def goes_on_from_marked(application: Application) -> bool:
+def _get_publishable_amount(
+    ore: int, application: Application, masked_texts: Mapping[Application, str]
+) -> int | None:
+    return (
+        ore
+        if application not in masked_texts or is_amount_in_text(ore, masked_texts[application])
+        else None
+    )
+
+
+def _is_name_public(application: Application, masked_texts: Mapping[Application, str]) -> bool:
+    names = (application.name, application.organisation)
+    earlier = application.extends if masked_texts else None
+    return all(_is_publishable(name, application, masked_texts) for name in names) and (
+        earlier is None or _is_name_public(earlier, masked_texts)
+    )
+
+
+def extends_confidential_case(application: Application) -> bool:
     """Return whether an application continues one whose case is confidential (rule O2)."""
     earlier = application.extends
     if earlier is None:
         return False
-    return bool(earlier.case and earlier.case.confidentiality_provision) or goes_on_from_marked(
-        earlier
-    )
+    return bool(
+        earlier.case and earlier.case.confidentiality_provision
+    ) or extends_confidential_case(earlier)
 
 
-def _row(
+def _build_public_grant(
     application: Application,
     number: str,
     content: Mapping[str, Any],
     *,
     is_open: bool,
-    left: Mapping[Application, str],
+    masked_texts: Mapping[Application, str],
     body_name: str,
     cause: str,
-) -> Granted:
-    is_open = is_open and _is_named(application, left)
+) -> PublicGrant:
+    is_open = is_open and _is_name_public(application, masked_texts)
     answers = content.get("sections", {}) if is_open else {}
-    head = answers.get("initiative", {})
-    summary = head.get("summary") or ""
+    initiative = answers.get("initiative", {})
+    summary = initiative.get("summary") or ""
     day, granted_ore = application.decided_on, application.granted_ore
     if day is None or granted_ore is None:
         raise ValueError(application.id)  # the database does not let it happen
-    return Granted(
+    return PublicGrant(
         number=number,
         name=sensitive.mask_personal_numbers(application.name) if is_open else UNNAMED,
         organisation=sensitive.mask_personal_numbers(application.organisation) if is_open else "",
@@ -174,12 +190,14 @@ def _row(
         kind=application.kind,
         direction=application.direction,
         summary=sensitive.mask_personal_numbers(summary)
-        if _stands(summary, application, left)
+        if _is_publishable(summary, application, masked_texts)
         else "",
         purposes=tuple(answers.get("purpose", {}).get("purposes") or ()),
-        municipalities=tuple(head.get("municipalities") or ()),
-        applied_ore=_amount(application.applied_ore, application, left),
-        granted_ore=0 if application.declined_on else _amount(granted_ore, application, left),
+        municipalities=tuple(initiative.get("municipalities") or ()),
+        applied_ore=_get_publishable_amount(application.applied_ore, application, masked_texts),
+        granted_ore=0
+        if application.declined_on
+        else _get_publishable_amount(granted_ore, application, masked_texts),
         declined_on=application.declined_on,
         body_name=body_name,
         cause=cause,

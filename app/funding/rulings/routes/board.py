@@ -7,92 +7,108 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import Access
 from app.funding.applications.models import Application
 from app.funding.applications.policies import HANDLE_APPLICATION
-from app.funding.applications.routes import ONE, view
+from app.funding.applications.routes import ONE, application_view
 from app.funding.rulings import queries
 from app.funding.rulings.domain import (
     Ruling,
-    in_full,
+    get_full_amounts,
 )
 from app.funding.rulings.domain.positions import Position, draft_proposal
-from app.funding.rulings.forms import RulingForm, ruling_form
+from app.funding.rulings.forms import RulingForm, build_ruling_form
 from app.funding.rulings.models import ApplicationDecision
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.queries.positions import find_position
 from app.funding.rulings.services import proposals
-from app.funding.rulings.services.proposals import agenda_notices
+from app.funding.rulings.services.proposals import build_agenda_notices
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db
 from app.kernel.http.web import GET_POST, ViewResponse, redirect_to
 
 
-@view(f"{ONE}/forslag", HANDLE_APPLICATION, GET_POST)
-def proposal(found: Application, _: Access) -> ViewResponse:
+@application_view(f"{ONE}/forslag", HANDLE_APPLICATION, GET_POST)
+def proposal(application: Application, _: Access) -> ViewResponse:
     """Write the proposal; its att-satser are shown before it is saved."""
-    row = queries.proposal(db.session(), found.id)
-    position = find_position(db.session(), found.id)
-    form = _form(found, row, position)
-    if _saves(form) and form.saves(proposals.save_proposal, found) is not None:
-        done = "Förslaget är sparat."
-        for text, category in agenda_notices(db.session(), found, done):
+    proposal_row = queries.find_proposal(db.session(), application.id)
+    position = find_position(db.session(), application.id)
+    form = _build_form(application, proposal_row, position)
+    if (
+        _is_save_requested(form)
+        and form.save_on_submit(proposals.save_proposal, application) is not None
+    ):
+        message = "Förslaget är sparat."
+        for text, category in build_agenda_notices(db.session(), application, message):
             flash(text, category)
-        return redirect_to("applications.put_on_agenda", application_id=found.id)
-    may = found.state in proposals.PROPOSABLE
-    saved = queries.ruling_of(row) if row else None
-    page = "funding/rulings/proposal.html"
-    return _ruling_page(page, found, form, may=may, row=row, saved=saved, position=position)
+        return redirect_to("applications.put_on_agenda", application_id=application.id)
+    can_propose = application.state in proposals.PROPOSABLE
+    saved = queries.read_ruling(proposal_row) if proposal_row else None
+    template = "funding/rulings/proposal.html"
+    return _render_ruling_page(
+        template,
+        application,
+        form,
+        may=can_propose,
+        row=proposal_row,
+        saved=saved,
+        position=position,
+    )
 
 
-def _saves(form: RulingForm) -> bool:
+def _is_save_requested(form: RulingForm) -> bool:
     """Return whether a valid form was posted to be saved, not just previewed."""
     return form.validate_on_submit() and request.form.get("do") == "save"
 
 
-def _form(
-    application: Application, row: ApplicationDecision | None, position: Position | None
+def _build_form(
+    application: Application, proposal_row: ApplicationDecision | None, position: Position | None
 ) -> RulingForm:
-    lines = queries.lines_of(db.session(), application.id)
-    ruling = queries.ruling_of(row) if row else draft_proposal(position, lines)
-    return ruling_form(
-        lines, ruling, row.version_id if row else 0, queries.matter_of(application).new_end
+    lines = queries.list_applied_lines(db.session(), application.id)
+    ruling = queries.read_ruling(proposal_row) if proposal_row else draft_proposal(position, lines)
+    return build_ruling_form(
+        lines,
+        ruling,
+        proposal_row.version_id if proposal_row else 0,
+        queries.build_matter(application).new_end,
     )
 
 
-def _ruling_page(
+def _render_ruling_page(
     template: str, application: Application, form: RulingForm, **values: object
 ) -> ViewResponse:
     """Render the form with a preview of its att-satser and its effect on the frame."""
     session = db.session()
-    ruling = _previewed(application, form)
-    years = frame_queries.room(session, application=application, ruling=ruling)
+    ruling = _get_preview_ruling(application, form)
+    frame_years = frame_queries.load_frame_years(session, application=application, ruling=ruling)
     return form.render(
         template,
         application=application,
         lines=form.lines,
-        clauses=proposals.composed(session, application, ruling) if ruling else (),
-        frame=years,
-        full=in_full(form.lines),
+        clauses=proposals.compose_clauses(session, application, ruling) if ruling else (),
+        frame=frame_years,
+        full=get_full_amounts(form.lines),
         previewed=form.is_submitted() and ruling is not None,
-        earlier=application_queries.chain(session, application)[1:],
-        comparison=queries.comparison(session, application, ruling=ruling),
-        otherwise=application_queries.asked_changes(session, application),
+        earlier=application_queries.list_application_chain(session, application)[1:],
+        comparison=queries.build_comparison(session, application, ruling=ruling),
+        otherwise=application_queries.list_requested_changes(session, application),
         **values,
     )
 
 
-def _previewed(application: Application, form: RulingForm) -> Ruling | None:
+def _get_preview_ruling(application: Application, form: RulingForm) -> Ruling | None:
     """Return the ruling as it would be saved, or None when something is wrong with it."""
     if form.summary_errors or form.kind.data is None:
         return None
     try:
-        return proposals.checked(db.session(), application, form.ruling)
+        return proposals.validate_proposed_ruling(db.session(), application, form.ruling)
     except DomainError as error:
         if form.is_submitted() and not form.what_number.data:
             form.add_domain_error(error)
         return None
 
 
-@view(f"{ONE}/beslut", HANDLE_APPLICATION, GET_POST)
-def decision(found: Application, _: Access) -> ViewResponse:
+@application_view(f"{ONE}/beslut", HANDLE_APPLICATION, GET_POST)
+def decision(application: Application, _: Access) -> ViewResponse:
     """Redirect to the § in the minutes, where the ruling is entered (rule DEC)."""
-    workspace = url_for("applications.workspace", application_id=found.id, _anchor="styrelsen")
-    return redirect_to_paragraph(found.case_id, workspace)
+    workspace_url = url_for(
+        "applications.workspace", application_id=application.id, _anchor="styrelsen"
+    )
+    return redirect_to_paragraph(application.case_id, workspace_url)

@@ -20,8 +20,10 @@ from app.kernel.http.web import ViewResponse, flash_and_redirect
 def frame() -> ViewResponse:
     """Show the frame's remaining room for this year and the next three."""
     year = request.args.get("ar", type=int) or clock.today().year
-    row = frame_queries.frame_of(db.session(), year)
-    return _page(FrameForm(obj=row, year=year, version=row.version_id if row else 0))
+    frame_row = frame_queries.find_frame(db.session(), year)
+    return _render_frame_page(
+        FrameForm(obj=frame_row, year=year, version=frame_row.version_id if frame_row else 0)
+    )
 
 
 @pages.post("/ram")
@@ -31,23 +33,30 @@ def set_frame() -> ViewResponse:
     form = FrameForm()
     if form.run_on_submit(frame_services.set_frame, year=form.year.data or 0):
         return flash_and_redirect(f"Ramen för {form.year.data} är sparad.", "applications.frame")
-    return _page(form)
+    return _render_frame_page(form)
 
 
-def _page(form: FrameForm) -> ViewResponse:
+def _render_frame_page(form: FrameForm) -> ViewResponse:
     session = db.session()
-    frames = frame_queries.frames(session)
-    looked_at = {clock.today().year - 1, request.args.get("ar", type=int)}
-    known = {*(one.year for one in frames), *session.scalars(select_granted_years().distinct())}
-    years = frame_queries.room(session, also=known & looked_at)
-    decided = frame_queries.decided_for(session, [one.year for one in years])
+    frames = frame_queries.list_frames(session)
+    extra_years = {clock.today().year - 1, request.args.get("ar", type=int)}
+    years_with_data = {
+        *(frame_row.year for frame_row in frames),
+        *session.scalars(select_granted_years().distinct()),
+    }
+    frame_years = frame_queries.load_frame_years(session, extra_years=years_with_data & extra_years)
+    decided = frame_queries.list_decided_rows(
+        session, [frame_year.year for frame_year in frame_years]
+    )
     return form.render(
         "funding/rulings/frame.html",
-        frame=years,
+        frame=frame_years,
         frames=frames,
         decisions=decided,
         places=map_decision_urls(
-            session, require_actor(), {one.application.decision_cited for one in decided}
+            session,
+            require_actor(),
+            {decided_row.application.decision_cited for decided_row in decided},
         ),
         may_write=require_actor().may(MANAGE_FRAME),
     )

@@ -14,16 +14,16 @@ from app.kernel.core import clock, money
 from app.kernel.core.actor import Actor
 
 
-def keep_paragraph(
+def record_paragraph(
     session: Session, application: Application, signed: DecisionRecorded, *, counts: bool
 ) -> RecordedDecision:
     """Record an attested § about the case; one that ``counts`` belongs to this round."""
-    if kept := queries.recorded_by(session, signed.record_id):
-        return kept
+    if existing := queries.find_recorded_decision(session, signed.record_id):
+        return existing
     paragraph = RecordedDecision(
         case_id=signed.case_id,
         record_id=signed.record_id,
-        round=queries.current_round(session, application.id) if counts else None,
+        round=queries.get_current_round(session, application.id) if counts else None,
         meeting_on=signed.meeting_on,
         body_name=signed.body_name,
         paragraph_label=signed.paragraph_label,
@@ -43,50 +43,61 @@ def apply_ruling(
     paragraph: RecordedDecision,
 ) -> None:
     """Store an attested §'s ruling as the current round's decision, and put it in effect."""
-    stated = queries.decision(session, application.id)  # as releases 1 and 2 kept it beforehand
+    stated = queries.find_decision(
+        session, application.id
+    )  # as releases 1 and 2 kept it beforehand
     version = stated.version_id if stated else 0
     row = write_ruling(session, actor, application, Stage.DECISION, ruling, version)
-    _apply(session, actor, application, row, paragraph)
+    _put_in_effect(session, actor, application, row, paragraph)
 
 
-def _apply(
+def _put_in_effect(
     session: Session,
     actor: Actor | None,
     application: Application,
-    row: ApplicationDecision,
+    decision: ApplicationDecision,
     paragraph: RecordedDecision,
 ) -> None:
     """Put an attested § in effect; this is the only path to an outcome (rule DEC)."""
-    row.record_id, row.meeting_on = paragraph.record_id, paragraph.meeting_on
+    decision.record_id, decision.meeting_on = paragraph.record_id, paragraph.meeting_on
     session.flush()
-    total = queries.ruling_of(row).total
-    event = ApplicationEvent.DECIDE if row.kind in OUTCOMES else ApplicationEvent(row.kind)
-    what = {
+    total = queries.read_ruling(decision).total
+    event = (
+        ApplicationEvent.DECIDE if decision.kind in OUTCOMES else ApplicationEvent(decision.kind)
+    )
+    verdict_text = {
         DecisionKind.GRANT: f"bevilja {money.format_kronor(total) if total > 0 else 'ansökan'}",
         DecisionKind.GRANT_IN_PART: f"bevilja ansökan delvis, {money.format_kronor(total)}",
         DecisionKind.REJECT: "avslå ansökan",
         DecisionKind.REFER_BACK: "återremittera ärendet",
         DecisionKind.TABLE: "bordlägga ärendet",
-    }[row.kind]
-    where = f"{paragraph.paragraph_label} den {paragraph.meeting_on.isoformat()}"
-    sentence = f"registrerade styrelsens beslut i {where}: {what}"
+    }[decision.kind]
+    reference = f"{paragraph.paragraph_label} den {paragraph.meeting_on.isoformat()}"
+    log_text = f"registrerade styrelsens beslut i {reference}: {verdict_text}"
     with session.no_autoflush:  # state and outcome reach the database together
-        if row.kind in OUTCOMES:
-            application.outcome, application.granted_ore = OUTCOMES[row.kind], total
+        if decision.kind in OUTCOMES:
+            application.outcome, application.granted_ore = OUTCOMES[decision.kind], total
             application.paragraph_label = paragraph.paragraph_label
-            application.ends_on = row.ends_on or application.ends_on
+            application.ends_on = decision.ends_on or application.ends_on
             application.decided_on = paragraph.meeting_on
             application.decision_record_id = paragraph.record_id
-        services.advance(session, actor, application, event, sentence, paragraph_attested=True)
-    if row.kind is DecisionKind.TABLE:
-        _propose_again(session, application, row.round)
+        services.advance_application(
+            session, actor, application, event, log_text, paragraph_attested=True
+        )
+    if decision.kind is DecisionKind.TABLE:
+        _propose_again(session, application, decision.round)
 
 
-def _propose_again(session: Session, application: Application, earlier: int) -> None:
+def _propose_again(session: Session, application: Application, earlier_round: int) -> None:
     """Copy a tabled case's proposal into its new round."""
-    before = queries.ruling_row(session, application.id, Stage.PROPOSAL, earlier)
-    if before is None:
+    earlier_proposal = queries.find_ruling_row(
+        session, application.id, Stage.PROPOSAL, earlier_round
+    )
+    if earlier_proposal is None:
         return
-    proposed = queries.ruling_of(before)
-    row = write_ruling(session, None, application, Stage.PROPOSAL, proposed, 0)
-    row.written_at, row.written_by = before.written_at, before.written_by
+    proposed = queries.read_ruling(earlier_proposal)
+    new_proposal = write_ruling(session, None, application, Stage.PROPOSAL, proposed, 0)
+    new_proposal.written_at, new_proposal.written_by = (
+        earlier_proposal.written_at,
+        earlier_proposal.written_by,
+    )

@@ -9,7 +9,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, editing
 
-_note = audit_log.Recorder("frame")
+_record_audit = audit_log.Recorder("frame")
 
 
 _FIRST_YEAR, _LAST_YEAR = 2004, 2100  # the law on coordination is from 2003
@@ -30,11 +30,11 @@ def set_frame(
     return write_frame(session, actor=actor, year=year, ore=ore, source=source, version=version)
 
 
-def remove_frame(session: Session, *, actor: Actor | None, found: FundFrame) -> None:
+def remove_frame(session: Session, *, actor: Actor | None, frame: FundFrame) -> None:
     """Delete a year's frame, since the decision that set it no longer applies."""
-    sentence = f"tog bort ramen för {found.year}, som kom från {found.source}"
-    _note(session, actor, found, "removed", sentence, before=found.ore)
-    session.delete(found)
+    log_text = f"tog bort ramen för {frame.year}, som kom från {frame.source}"
+    _record_audit(session, actor, frame, "removed", log_text, before=frame.ore)
+    session.delete(frame)
 
 
 def write_frame(
@@ -53,12 +53,12 @@ def write_frame(
     if ore < 0:
         raise DomainError("frame.negative", field="ore")
     source = source.strip()
-    found = frame_queries.frame_of(session, year)
-    if found is None:
-        session.add(found := FundFrame(year=year))
-    before = found.ore
+    frame = frame_queries.find_frame(session, year)
+    if frame is None:
+        session.add(frame := FundFrame(year=year))
+    before = frame.ore
     texts = [("ore", "Ram", money.format_kronor(ore), money.format_kronor(before or 0))]
-    if editing.save(session, found, {"ore": ore, "source": source}, version=version, texts=texts):
-        sentence = f"satte ramen för {year} till {money.format_kronor(ore)}"
-        _note(session, actor, found, "set", sentence, before=before, source=source)
-    return found
+    if editing.save(session, frame, {"ore": ore, "source": source}, version=version, texts=texts):
+        log_text = f"satte ramen för {year} till {money.format_kronor(ore)}"
+        _record_audit(session, actor, frame, "set", log_text, before=before, source=source)
+    return frame

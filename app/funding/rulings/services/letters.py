@@ -15,7 +15,7 @@ from app.funding.applications import queries as application_queries
 from app.funding.applications.documents import Context
 from app.funding.applications.domain import ApplicationEvent, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
-from app.funding.applications.services import advance, note, put_in_case
+from app.funding.applications.services import advance_application, record_audit, register_in_case
 from app.funding.rulings import documents as papers
 from app.funding.rulings import queries
 from app.funding.rulings.models import ApplicationDecision, DecisionLetter
@@ -29,28 +29,32 @@ from app.kernel.text.swedish import pluralize
 _REFUSED = {DecisionKind.REJECT, DecisionKind.GRANT_IN_PART}
 
 
-def letter(session: Session, application: Application) -> tuple[ApplicationDecision, Context]:
+def get_decision_and_letter(
+    session: Session, application: Application
+) -> tuple[ApplicationDecision, Context]:
     """Return the decision in effect and its letter's template data, as sent or built now.
 
     Raises:
         DomainError: ``agreement.nothing_decided`` before a § has been attested (rule DEC).
     """
-    found = queries.effect(session, application.id)
-    if found is None:
+    effect = queries.find_decision_with_paragraph(session, application.id)
+    if effect is None:
         raise DomainError("agreement.nothing_decided")
-    row, paragraph = found
-    sent = queries.letter(session, row.id)
-    if sent is not None and sent.file_version.data is not None:
-        return row, sent.file_version.data
+    decision, paragraph = effect
+    sent_letter = queries.find_letter(session, decision.id)
+    if sent_letter is not None and sent_letter.file_version.data is not None:
+        return decision, sent_letter.file_version.data
     last_day = notice_board.find_last_day_to_appeal(session, paragraph.record_id)
-    context = papers.letter_context(session, application, row, paragraph, appeal_ends=last_day)
-    return row, context
+    context = papers.build_letter_context(
+        session, application, decision, paragraph, appeal_ends=last_day
+    )
+    return decision, context
 
 
 def _get_unquoted_reasons(context: Context, row: ApplicationDecision) -> str:
     """Return the reasons for the decision, or "" if its att-satser already quote them."""
     decided = "\n".join(f"att {clause}" for clause in context["beslut"])
-    reasons = queries.ruling_of(row).reasons
+    reasons = queries.read_ruling(row).reasons
     return "" if format_as_subclause(reasons).casefold() in decided.casefold() else reasons
 
 
@@ -62,50 +66,52 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
     Raises:
         DomainError: ``agreement.nothing_decided``; ``agreement.letter_sent`` the second time.
     """
-    application = application_queries.application(session, application_id)
-    row, context = letter(session, application)
-    if queries.letter(session, row.id) is not None:
+    application = application_queries.get_application(session, application_id)
+    decision, context = get_decision_and_letter(session, application)
+    if queries.find_letter(session, decision.id) is not None:
         raise DomainError("agreement.letter_sent")
     file = files.render_and_store(
         session,
         kinds.BESLUTSMEDDELANDE,
         context,
         actor=actor,
-        filename=application_documents.board_filename(context),
+        filename=application_documents.build_filename(context),
         title=f"Beslutsmeddelande, {application.name}",
     )
-    people = notifications.list_recipients(session, application)
-    appeal = context["overklagande"] if row.kind in _REFUSED else ""  # rule A5
+    recipients = notifications.list_recipients(session, application)
+    appeal = context["overklagande"] if decision.kind in _REFUSED else ""  # rule A5
     attachments = notifications.screen_attachment(session, application, file)
     email = render_email(
         "funding/rulings/email/decision.txt",
         application=application,
         decision=context,
-        grounds=_get_unquoted_reasons(context, row),
+        grounds=_get_unquoted_reasons(context, decision),
         appeal=appeal,
         attachments=attachments,
         link=notifications.build_application_url(application),
     )
     count = notifications.queue_emails(
-        session, application, email, to=people, attachments=attachments
+        session, application, email, to=recipients, attachments=attachments
     )
-    made = DecisionLetter(
-        decision_id=row.id,
+    decision_letter = DecisionLetter(
+        decision_id=decision.id,
         file_version_id=file.id,
         sent_at=clock.now(),
-        sent_to=", ".join(dict.fromkeys(one.email for one in people if one.email)),
+        sent_to=", ".join(
+            dict.fromkeys(recipient.email for recipient in recipients if recipient.email)
+        ),
     )
-    session.add(made)
+    session.add(decision_letter)
     content = f"Beslutsmeddelande, {context['beslutet']}"
-    put_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
+    register_in_case(session, actor, application, RecordDirection.OUT, content, [file.id])
     verb = "skickade" if settings().smtp_host else "registrerade"
-    sentence = (
+    log_text = (
         f"{verb} beslutsmeddelandet till {pluralize(count, 'en person', 'personer')}"
         if count
         else "registrerade beslutsmeddelandet, som skickas på papper"
     )
-    note(session, actor, application, "letter_sent", sentence)
-    if row.kind is DecisionKind.REJECT and application.state is ApplicationState.DECIDED:
-        sentence = "avslutade ärendet sedan avslaget har meddelats"
-        advance(session, actor, application, ApplicationEvent.CLOSE, sentence)
-    return made
+    record_audit(session, actor, application, "letter_sent", log_text)
+    if decision.kind is DecisionKind.REJECT and application.state is ApplicationState.DECIDED:
+        log_text = "avslutade ärendet sedan avslaget har meddelats"
+        advance_application(session, actor, application, ApplicationEvent.CLOSE, log_text)
+    return decision_letter

@@ -10,7 +10,7 @@ from app.funding.applications import notifications
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
-from app.funding.applications.services import IN_DECISION, note, refuse_personal_numbers
+from app.funding.applications.services import IN_DECISION, record_audit, require_no_personal_numbers
 from app.funding.rulings import domain, queries
 from app.funding.rulings.domain import Ruling, Stage, terms
 from app.funding.rulings.models import ApplicationDecision, GrantLine
@@ -37,18 +37,22 @@ def save_proposal(
         DomainError: on the field that is wrong (rules PART, A5, F3, F4); ``board.no_proposal_now``.
         EditConflict: when somebody else saved another proposal since ``version``.
     """
-    application = application_queries.application(session, application_id)
+    application = application_queries.get_application(session, application_id)
     if application.state not in PROPOSABLE:
         raise DomainError("board.no_proposal_now")
 
-    ruling = checked(session, application, wanted)
-    row = write_ruling(session, actor, application, Stage.PROPOSAL, ruling, version)
-    texts = list(composed(session, application, ruling))
-    note(session, actor, application, "proposed", "skrev förslaget till beslut", clauses=texts)
-    return row
+    ruling = validate_proposed_ruling(session, application, wanted)
+    proposal = write_ruling(session, actor, application, Stage.PROPOSAL, ruling, version)
+    clause_texts = list(compose_clauses(session, application, ruling))
+    record_audit(
+        session, actor, application, "proposed", "skrev förslaget till beslut", clauses=clause_texts
+    )
+    return proposal
 
 
-def checked(session: Session, application: Application, wanted: Ruling) -> Ruling:
+def validate_proposed_ruling(
+    session: Session, application: Application, proposed: Ruling
+) -> Ruling:
     """Normalise and validate a ruling for an application, and return it.
 
     Anything like a personnummer is refused, since it will be public (rule F4), and a grant must
@@ -57,16 +61,18 @@ def checked(session: Session, application: Application, wanted: Ruling) -> Rulin
     Raises:
         DomainError: on the field that is wrong (rules PART, A5, F3, F4).
     """
-    lines = queries.lines_of(session, application.id)
-    ruling = domain.tidied(wanted, lines)
-    domain.check_ruling(ruling, lines)
+    lines = queries.list_applied_lines(session, application.id)
+    ruling = domain.normalise_ruling(proposed, lines)
+    domain.validate_ruling(ruling, lines)
     if ruling.table_to:
-        day = queries.board_day(session, application.id) or clock.today()
+        day = queries.find_board_day(session, application.id) or clock.today()
         if ruling.table_to <= day:
             raise DomainError("grant.table_to_passed", field="table_to", day=format_day(day))
-    attested = bool(application.topic and queries.waiting_paragraph(session, application))
-    ruling = domain.with_end(ruling, queries.matter_of(application), attested=attested)
-    refuse_personal_numbers(
+    attested = bool(
+        application.topic and queries.find_paragraph_awaiting_ruling(session, application)
+    )
+    ruling = domain.normalise_end_date(ruling, queries.build_matter(application), attested=attested)
+    require_no_personal_numbers(
         session,
         notifications.get_screening_place(application),
         IN_DECISION,
@@ -74,10 +80,13 @@ def checked(session: Session, application: Application, wanted: Ruling) -> Rulin
         conditions="\n".join(ruling.conditions),
         refer_to=ruling.refer_to,
     )
-    purpose = application_queries.answers(session, application.id).get("purpose", {})
+    purpose = application_queries.get_answers(session, application.id).get("purpose", {})
     # A short change keeps the purpose; for an imported grant it was assessed back then.
-    tried = application.topic and application_queries.chain(session, application)[-1].moved_in
-    if ruling.kind in domain.GRANTING and not (purpose.get("purposes") or tried):
+    is_purpose_settled = (
+        application.topic
+        and application_queries.list_application_chain(session, application)[-1].moved_in
+    )
+    if ruling.kind in domain.GRANTING and not (purpose.get("purposes") or is_purpose_settled):
         raise DomainError("grant.no_purpose", field="kind")
     return ruling
 
@@ -95,15 +104,17 @@ def write_ruling(
     Raises:
         EditConflict: when the stored one is another than ``version`` was.
     """
-    number = queries.current_round(session, application.id)
-    row = queries.ruling_row(session, application.id, stage, number)
+    round_number = queries.get_current_round(session, application.id)
+    row = queries.find_ruling_row(session, application.id, stage, round_number)
     if row is None:
-        row = ApplicationDecision(application_id=application.id, round=number, stage=stage)
+        row = ApplicationDecision(application_id=application.id, round=round_number, stage=stage)
         session.add(row)
-    elif (stored := queries.ruling_of(row)) != ruling:
+    elif (stored := queries.read_ruling(row)) != ruling:
         mine, theirs = (
-            "\n".join(f"att {one}" for one in composed(session, application, words))
-            for words in (ruling, stored)
+            "\n".join(
+                f"att {clause}" for clause in compose_clauses(session, application, compared_ruling)
+            )
+            for compared_ruling in (ruling, stored)
         )
         fields = [("", "Förslag eller beslut", mine, theirs)]
         editing.ensure_current(session, row, version=version, fields=fields)
@@ -113,7 +124,9 @@ def write_ruling(
     row.refer_to, row.table_to, row.ends_on = ruling.refer_to, ruling.table_to, ruling.ends_on
     row.written_at = clock.now()
     row.written_by = actor.name if actor else audit_log.SYSTEM_NAME
-    texts = {line.position: line.text for line in queries.lines_of(session, application.id)}
+    texts = {
+        line.position: line.text for line in queries.list_applied_lines(session, application.id)
+    }
     row.lines = []
     session.flush()  # the old rows leave before the new ones take their places
     row.lines = [
@@ -124,18 +137,18 @@ def write_ruling(
     return row
 
 
-def composed(session: Session, application: Application, ruling: Ruling) -> tuple[str, ...]:
+def compose_clauses(session: Session, application: Application, ruling: Ruling) -> tuple[str, ...]:
     """Return the att-satser of a ruling, without the word "att"."""
-    matter = queries.matter_of(application)
-    return domain.clauses(ruling, matter, queries.lines_of(session, application.id))
+    matter = queries.build_matter(application)
+    return domain.build_clauses(ruling, matter, queries.list_applied_lines(session, application.id))
 
 
-def meetings_ahead(session: Session) -> tuple[MeetingAhead, ...]:
+def list_open_meetings(session: Session) -> tuple[MeetingAhead, ...]:
     """Return the meetings whose agenda can still be written, nearest first."""
     return agenda_queries.list_meetings_ahead(session, clock.today())
 
 
-def standing_on(session: Session, application: Application) -> tuple[MeetingAhead, ...]:
+def list_meetings_with_case(session: Session, application: Application) -> tuple[MeetingAhead, ...]:
     """List the meetings that have the application's case on their agenda, latest first."""
     if application.case_id is None:
         return ()
@@ -144,36 +157,38 @@ def standing_on(session: Session, application: Application) -> tuple[MeetingAhea
 
 def meeting_has_begun(session: Session, application: Application) -> bool:
     """Return whether the case is only on agendas that can no longer be edited."""
-    ahead = {one.meeting_id for one in meetings_ahead(session)}
-    standing = {one.meeting_id for one in standing_on(session, application)}
-    return bool(standing) and not standing & ahead
+    open_ids = {meeting.meeting_id for meeting in list_open_meetings(session)}
+    placed_ids = {meeting.meeting_id for meeting in list_meetings_with_case(session, application)}
+    return bool(placed_ids) and not placed_ids & open_ids
 
 
-def worded(
+def compose_stored_clauses(
     session: Session, application: Application, row: ApplicationDecision | None
 ) -> tuple[str, ...]:
     """Return the att-satser of a stored ruling, without the word "att"; none without one."""
-    return composed(session, application, queries.ruling_of(row)) if row else ()
+    return compose_clauses(session, application, queries.read_ruling(row)) if row else ()
 
 
-def agenda_notices(
-    session: Session, application: Application, done: str, *, placed: bool = False
+def build_agenda_notices(
+    session: Session, application: Application, message: str, *, placed: bool = False
 ) -> list[tuple[str, str]]:
     """Build (text, category) flash messages, warning where an older proposal is shown."""
-    written = meetings_ahead(session)
-    standing = [one for one in standing_on(session, application) if one in written]
-    if standing and not placed:
-        done += " Dagordningen har det tidigare förslaget, tills du uppdaterar ärendet där."
-    notices = [(done, "success")]
-    if any(one.summoned for one in standing):
-        sentence = (
-            "Andra läser kallelsen som den skickades, tills du skickar en reviderad kallelse."
-        )
-        notices.append((sentence, "warning"))
+    open_meetings = list_open_meetings(session)
+    placements = [
+        meeting
+        for meeting in list_meetings_with_case(session, application)
+        if meeting in open_meetings
+    ]
+    if placements and not placed:
+        message += " Dagordningen har det tidigare förslaget, tills du uppdaterar ärendet där."
+    notices = [(message, "success")]
+    if any(meeting.summoned for meeting in placements):
+        warning = "Andra läser kallelsen som den skickades, tills du skickar en reviderad kallelse."
+        notices.append((warning, "warning"))
     return notices
 
 
 def to_matter_ruling(session: Session, application: Application, ruling: Ruling) -> MatterRuling:
     """Convert a normalised ruling to the form that an agenda item or a § holds."""
-    lines = queries.lines_of(session, application.id)
-    return terms.to_matter_ruling(ruling, queries.matter_of(application), lines)
+    lines = queries.list_applied_lines(session, application.id)
+    return terms.to_matter_ruling(ruling, queries.build_matter(application), lines)

@@ -28,7 +28,7 @@ from app.funding.initiatives import services as initiative_services
 from app.funding.payments import queries as payment_queries
 from app.funding.payments.services import revising as payment_revising
 from app.funding.rulings import queries
-from app.funding.rulings.domain import GRANTING, OUTCOMES, Ruling, Stage, in_short
+from app.funding.rulings.domain import GRANTING, OUTCOMES, Ruling, Stage, summarize_ruling
 from app.funding.rulings.models import ApplicationDecision, GrantLine, RecordedDecision
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -87,13 +87,13 @@ def revise_decision(
     if not cause:
         raise ValueError("A revision needs a cause")
     session.flush()
-    application = application_queries.application_for_update(session, application.id)
+    application = application_queries.get_application_for_update(session, application.id)
     initiative = _find_initiative(session, application)
     if initiative:
-        payment_queries.lock(session, initiative)
+        payment_queries.lock_initiative(session, initiative)
     check_revision(session, application, ruling)
 
-    owed_before = payment_queries.account(session, initiative).owed if initiative else 0
+    owed_before = payment_queries.get_account(session, initiative).owed if initiative else 0
     signed_agreement = _find_signed_agreement(session, application)
     previous, _ = _get_effect(session, application)
     _supersede(session, previous, is_signed=signed_agreement is not None)
@@ -106,22 +106,24 @@ def revise_decision(
         decision.ends_on = ruling.ends_on or previous.ends_on
     session.add(decision)
     session.flush()
-    sentence = f"registrerade ett ändrat beslut ({cause}): {in_short(ruling).lower()}"
-    application_services.note(
-        session, actor, application, "decision_revised", sentence, clauses=list(clauses)
+    log_text = f"registrerade ett ändrat beslut ({cause}): {summarize_ruling(ruling).lower()}"
+    application_services.record_audit(
+        session, actor, application, "decision_revised", log_text, clauses=list(clauses)
     )
 
     keep_draft = _get_terms(previous) == _get_terms(decision)
-    agreement_services.withdraw_unsigned(session, actor, application, keep_draft=keep_draft)
+    agreement_services.withdraw_unsigned_agreement(
+        session, actor, application, keep_draft=keep_draft
+    )
     _update_application(session, actor, decision, paragraph, is_signed=signed_agreement is not None)
     _update_next_round(session, decision)
     if initiative and signed_agreement:
         cuts = _get_agreed_amounts(session, application)
         cuts.subtract(_get_amounts(decision))
         payment_revising.cut_agreement(session, actor, initiative, signed_agreement, +cuts)
-        initiative_services.follow_revision(session, actor, initiative, cause)
+        initiative_services.apply_revised_decision(session, actor, initiative, cause)
     if initiative:
-        payment_revising.follow_revision(
+        payment_revising.adjust_money_after_revision(
             session, actor, initiative, owed_before=owed_before, cause=cause
         )
     session.flush()
@@ -131,21 +133,23 @@ def revise_decision(
 def _get_effect(
     session: Session, application: Application
 ) -> tuple[ApplicationDecision, RecordedDecision]:
-    effect = queries.effect(session, application.id)
+    effect = queries.find_decision_with_paragraph(session, application.id)
     if effect is None:
         raise DomainError("agreement.nothing_decided")
     return effect
 
 
 def _find_signed_agreement(session: Session, application: Application) -> Agreement | None:
-    agreement = agreement_queries.agreement(session, application.id)
+    agreement = agreement_queries.find_agreement(session, application.id)
     return agreement if agreement and agreement.state is AgreementState.SIGNED else None
 
 
 def _find_initiative(session: Session, application: Application) -> Initiative | None:
     """Return the initiative that an application belongs to, or would change once it is signed."""
-    for link in application_queries.chain(session, application):
-        if initiative := initiative_queries.initiative_of(session, link.id):
+    for chained_application in application_queries.list_application_chain(session, application):
+        if initiative := initiative_queries.find_initiative_for_application(
+            session, chained_application.id
+        ):
             return initiative
     return None
 
@@ -168,11 +172,13 @@ def _resolve_amounts(session: Session, application: Application, ruling: Ruling)
 
 def _get_terms(decision: ApplicationDecision) -> Ruling:
     """Return all that an agreement takes from a decision, except the § that it cites."""
-    return replace(queries.ruling_of(decision), reasons="")
+    return replace(queries.read_ruling(decision), reasons="")
 
 
 def _check_still_postponed(session: Session, application: Application) -> None:
-    awaits_completion = application_queries.open_request(session, application.id) is not None
+    awaits_completion = (
+        application_queries.find_open_completion_request(session, application.id) is not None
+    )
     if application.state not in _POSTPONED_STATES or awaits_completion:
         raise DomainError("revision.moved_on")
 
@@ -200,13 +206,13 @@ def _check_signed(
 
 def _changes_more_than_money(session: Session, application: Application) -> bool:
     if change := application.form.change:
-        after = queries.after_change(session, application, change)
+        after = queries.get_grant_after_change(session, application, change)
         return replace(after, lines=()) != replace(change.before, lines=())
     earlier = application.extends
     if earlier is None:
         return False
-    initiative = initiative_queries.initiative_of(session, application.id)
-    grants = initiative_queries.grants(session, initiative) if initiative else []
+    initiative = initiative_queries.find_initiative_for_application(session, application.id)
+    grants = initiative_queries.list_grants(session, initiative) if initiative else []
     ends = [grant.ends_on for grant in grants if grant.application.id < application.id]
     return application.ends_on != (ends[-1] if ends else earlier.ends_on)
 
@@ -223,23 +229,23 @@ def _revives(application: Application, current: ApplicationDecision, ruling: Rul
 def _check_change_is_current(session: Session, application: Application) -> None:
     if application.extends is None:
         return
-    now = in_force.in_force(session, application)
-    if obstacle := in_force.obstacle(session, application.extends, now):
+    current = in_force.find_in_force_in_chain(session, application)
+    if obstacle := in_force.check_change_allowed(session, application.extends, current):
         raise obstacle
     change = application.form.change
-    if change and now:
-        before = change.before.plus(now.moved_since(change))
-        same_terms = replace(before, lines=()) == replace(now.grant, lines=())
-        if not same_terms or changes.difference(before, now.grant):
+    if change and current:
+        before = change.before.plus(current.moved_since(change))
+        same_terms = replace(before, lines=()) == replace(current.grant, lines=())
+        if not same_terms or changes.compute_difference(before, current.grant):
             raise DomainError("revision.changed_since")
 
 
 def _check_later_changes(session: Session, application: Application, *, is_revoked: bool) -> None:
     """Refuse new amounts under a later restating change, and revoking under any change."""
-    initiative = initiative_queries.initiative_of(session, application.id)
-    ids = initiative_queries.application_ids(initiative) if initiative else [application.id]
+    initiative = initiative_queries.find_initiative_for_application(session, application.id)
+    ids = initiative_queries.list_application_ids(initiative) if initiative else [application.id]
     for later_id in ids[ids.index(application.id) + 1 :]:
-        if is_revoked or application_queries.application(session, later_id).topic:
+        if is_revoked or application_queries.get_application(session, later_id).topic:
             raise DomainError("revision.changed_since")
     for change in agreement_queries.list_changes_under_way(session, ids):
         if is_revoked or change.topic:
@@ -255,7 +261,9 @@ def _supersede(session: Session, decision: ApplicationDecision, *, is_signed: bo
 
 
 def _build_lines(session: Session, application: Application, ruling: Ruling) -> list[GrantLine]:
-    texts = {line.position: line.text for line in queries.lines_of(session, application.id)}
+    texts = {
+        line.position: line.text for line in queries.list_applied_lines(session, application.id)
+    }
     return [
         GrantLine(year=year, position=position, text=texts.get(position, ""), ore=ore)
         for (year, position), ore in sorted(ruling.amounts.items())
@@ -293,21 +301,21 @@ def _update_application(
     if not (was_decided or is_decided):
         return  # it waits for the board, as it did before
 
-    def advance(event: ApplicationEvent, sentence: str) -> None:
-        known = {"paragraph_attested": True, "completion_open": False}
-        application_services.advance(
-            session, actor, application, event, sentence, reason="", **known
+    def advance(event: ApplicationEvent, log_text: str) -> None:
+        facts = {"paragraph_attested": True, "completion_open": False}
+        application_services.advance_application(
+            session, actor, application, event, log_text, reason="", **facts
         )
 
     if decision.kind not in GRANTING:
         application.declined_on = None  # there is no grant left to decline
         if (change := application.form.change) and not is_signed:
-            answers = application_queries.counting_answers(session, application.id)
-            application.ends_on = changes.asked_for(change, answers).ends_on
+            answers = application_queries.get_effective_answers(session, application.id)
+            application.ends_on = changes.compute_requested_grant(change, answers).ends_on
     if application.state is ApplicationState.CLOSED and not (is_signed or application.declined_on):
         advance(ApplicationEvent.REVISE, "öppnade ärendet igen eftersom beslutet är ändrat")
 
-    total = queries.ruling_of(decision).total
+    total = queries.read_ruling(decision).total
     with session.no_autoflush:  # state and outcome reach the database together
         application.outcome = OUTCOMES.get(decision.kind)
         application.granted_ore = total if is_decided else None
@@ -323,15 +331,17 @@ def _update_application(
 
 def _update_next_round(session: Session, decision: ApplicationDecision) -> None:
     """Drop the round that an undone postponement began; give a tabled case its proposal again."""
-    rows = queries.rulings(session, decision.application_id)
+    rows = queries.list_rulings(session, decision.application_id)
     later_rows = [row for row in rows if row.round > decision.round]
     if decision.kind in OUTCOMES:
         for row in later_rows:
             session.delete(row)
         return
-    proposal = queries.ruling_row(session, decision.application_id, Stage.PROPOSAL, decision.round)
+    proposal = queries.find_ruling_row(
+        session, decision.application_id, Stage.PROPOSAL, decision.round
+    )
     if decision.kind is DecisionKind.TABLE and proposal and not later_rows:
-        proposed = queries.ruling_of(proposal)
+        proposed = queries.read_ruling(proposal)
         copy = _build_row(
             session, decision.application, proposed, decision.round + 1, Stage.PROPOSAL
         )

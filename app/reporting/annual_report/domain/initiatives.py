@@ -10,8 +10,8 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Any
 
-from app.funding.figures.domain.exhibits import Cell, Chapter, Part, Table, tables_in
-from app.funding.figures.domain.showing import HIDDEN
+from app.funding.figures.domain.display import HIDDEN
+from app.funding.figures.domain.exhibits import Cell, Chapter, Part, Table, iter_tables
 from app.funding.reports.domain.results import COLUMNS
 from app.kernel.text.rich_text import RichText, has_own_blocks
 from app.kernel.text.swedish import capfirst, format_day, join_words
@@ -190,7 +190,7 @@ def build_pages(
     amounts: Mapping[int, Table],
 ) -> list[InitiativePage]:
     """Return a page for each initiative that is not secret (rule O3)."""
-    tables = {table.key: table for table in tables_in([Chapter("", tuple(computed))])}
+    tables = {table.key: table for table in iter_tables([Chapter("", tuple(computed))])}
     return [
         InitiativePage(
             facts,
@@ -207,7 +207,7 @@ def build_pages(
 def _find_participants(table: Table | None, initiative_id: int) -> dict[str, Cell]:
     for row in table.rows if table else ():
         if table and row.key == f"initiative-{initiative_id}":
-            cells = dict(zip(table.columns[1:], table.cells_of(row), strict=True))
+            cells = dict(zip(table.columns[1:], table.get_padded_cells(row), strict=True))
             return {name: cells[heading] for name, heading in COLUMNS.items() if heading in cells}
     return {}
 

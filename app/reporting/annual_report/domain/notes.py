@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
-from app.funding.figures.domain.exhibits import Caption, Chapter, Part, tables_in
+from app.funding.figures.domain.exhibits import Caption, Chapter, Part, iter_tables
 from app.kernel.text.notation import Block
 from app.kernel.text.rich_text import RichText, has_own_blocks
 
@@ -63,7 +63,7 @@ def _split_blocks(blocks: Iterable[Block]) -> tuple[str, list[OwnNote]]:
 
 def number_notes(notes: Iterable[OwnNote], computed: Iterable[Part]) -> Iterator[Part]:
     """Yield the notes under the numbers that follow the computed ones, whatever was typed."""
-    labels = (_LABEL.match(table.caption) for table in tables_in([Chapter("", tuple(computed))]))
+    labels = (_LABEL.match(table.caption) for table in iter_tables([Chapter("", tuple(computed))]))
     last_number = max((int(label[1]) for label in labels if label), default=0)
     for number, note in enumerate(notes, start=last_number + 1):
         typed = _LABEL.match(note.heading)
@@ -78,7 +78,7 @@ def has_references(text: str) -> bool:
 
 def describe_references(text: str, notes: Sequence[Part]) -> Iterator[str]:
     """Yield a reminder of what each note number in a text now refers to; numbers can shift."""
-    captions = [table.caption for table in tables_in([Chapter("", tuple(notes))])]
+    captions = [table.caption for table in iter_tables([Chapter("", tuple(notes))])]
     captions += [part.text for part in notes if isinstance(part, Caption)]
     names = {
         int(label[1]): label.string[label.end() :] for label in map(_LABEL.match, captions) if label

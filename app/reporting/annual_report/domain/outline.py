@@ -15,8 +15,8 @@ from app.funding.figures.domain.exhibits import (
     Part,
     Picture,
     Table,
+    iter_tables,
     iter_words,
-    tables_in,
 )
 from app.kernel.text import sensitive
 from app.kernel.text.swedish import join_words
@@ -294,9 +294,9 @@ class Draft:
         """Return what is printed under a heading: the prose, its pictures, then its tables."""
         keys = usual(self.computed.kind, section.key).exhibits
         tables = self._publishable([part for key in keys for part in self._exhibits(key)])
-        text = prose.filled(section.text, self.computed.fields)
+        text = prose.fill_fields(section.text, self.computed.fields)
         pictures = [
-            replace(picture, caption=prose.filled(picture.caption, self.computed.fields))
+            replace(picture, caption=prose.fill_fields(picture.caption, self.computed.fields))
             for picture in self.pictures.get(section.id, ())
         ]
         if section.key != "notes":
@@ -324,12 +324,12 @@ class Draft:
         return tuple(
             secrecy.mask_names(part, self.secret_names)
             for part in computed
-            if not any(table.is_all_hidden for table in tables_in([Chapter("", (part,))]))
+            if not any(table.is_all_hidden for table in iter_tables([Chapter("", (part,))]))
         )
 
     def chapter(self, section: Written) -> Chapter:
         """Return one section as it is printed."""
-        heading = prose.filled(section.heading, self.computed.fields)
+        heading = prose.fill_fields(section.heading, self.computed.fields)
         return Chapter(heading, self.parts(section), section.level)
 
     @property
@@ -358,7 +358,7 @@ class Draft:
 
     def _explained(self) -> tuple[str, ...]:
         return tuple(
-            f"{one.text} {prose.filled(self.explanations[one.key], self.computed.fields)}"
+            f"{one.text} {prose.fill_fields(self.explanations[one.key], self.computed.fields)}"
             for one in self.checks
             if one.key in self.explanations
         )
@@ -396,13 +396,13 @@ class Draft:
     @property
     def tables(self) -> tuple[Table, ...]:
         """Return every table that is printed."""
-        return tuple(tables_in((*self.chapters, *self.annexed)))
+        return tuple(iter_tables((*self.chapters, *self.annexed)))
 
     def in_text(self, section: Written) -> list[prose.Remark]:
         """Return remarks on a section's wording: fields, personnummer, secret names, notes."""
         captions = (picture.caption for picture in self.pictures.get(section.id, ()))
         text = "\n".join([section.heading, section.text, *captions])
-        remarks = prose.remarks(text, self.computed.fields) + [
+        remarks = prose.check_prose(text, self.computed.fields) + [
             prose.Remark(f"{number} ser ut som ett personnummer.", stops=False)
             for number in sensitive.truncated_personal_numbers(text)
         ]
@@ -476,7 +476,9 @@ class Draft:
         for one in self.checks:
             if one.key not in self.explanations:
                 yield Flaw(one.text, one.stops, check=True)
-            for remark in prose.remarks(self.explanations.get(one.key, ""), self.computed.fields):
+            for remark in prose.check_prose(
+                self.explanations.get(one.key, ""), self.computed.fields
+            ):
                 if remark.stops:
                     yield Flaw(f"{EXPLAINED}: {remark.text}", stops=True, check=True)
 

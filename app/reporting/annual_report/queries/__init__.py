@@ -16,7 +16,7 @@ from app.documents.sealing import queries as sealing
 from app.documents.sealing.models import PdfExport
 from app.finance.books.domain.outcome import is_year_end
 from app.finance.statements.domain import Frozen
-from app.funding.figures.domain import exhibits, keeping
+from app.funding.figures.domain import exhibits, snapshots
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, NotFound
@@ -260,7 +260,7 @@ def section(found: YearDocument, section_id: int) -> YearSection:
 
 def frozen_paper(found: YearDocument) -> exhibits.WholeDocument:
     """Deserialize the content that a document was frozen with."""
-    return keeping.read(found.chapters)
+    return snapshots.deserialize_document(found.chapters)
 
 
 def signed_tables(session: Session, year: int) -> tuple[exhibits.Table, ...]:
@@ -268,7 +268,7 @@ def signed_tables(session: Session, year: int) -> tuple[exhibits.Table, ...]:
     found = find(session, PaperKind.ANNUAL, year)
     if found is None or found.signed_on is None:
         return ()
-    return tuple(exhibits.tables_in(frozen_paper(found).chapters))
+    return tuple(exhibits.iter_tables(frozen_paper(found).chapters))
 
 
 def frozen_tables(session: Session, kind: PaperKind, year: int) -> Frozen | None:
@@ -276,7 +276,9 @@ def frozen_tables(session: Session, kind: PaperKind, year: int) -> Frozen | None
     found = find(session, kind, year)
     if found is None or not domain.follows_books(kind, found.state):
         return None
-    return Frozen(found.title, found.path, tuple(exhibits.tables_in(frozen_paper(found).chapters)))
+    return Frozen(
+        found.title, found.path, tuple(exhibits.iter_tables(frozen_paper(found).chapters))
+    )
 
 
 def made_of(session: Session, ends_on: date) -> str:

@@ -91,13 +91,13 @@ def list_initiatives(session: Session, last_day: date) -> list[initiatives.Initi
     ).all()
     if not running:
         return []
-    open_ids = {row.id for row in initiative_queries.open_initiatives(session).values()}
+    open_ids = {row.id for row in initiative_queries.map_public_initiatives(session).values()}
     marked_ids = _list_marked_applications(session)
     answers = _load_answers(session, (_find_describing(row, last_day).id for row in running))
     facts = []
-    for schedule in report_queries.schedules(session, running):
+    for schedule in report_queries.load_schedules(session, running):
         initiative = schedule.initiative
-        is_marked = not marked_ids.isdisjoint(initiative_queries.application_ids(initiative))
+        is_marked = not marked_ids.isdisjoint(initiative_queries.list_application_ids(initiative))
         texts = initiatives.collect_texts(
             answers[_find_describing(initiative, last_day).id], _list_accepted(schedule), last_day
         )
@@ -121,7 +121,7 @@ def _list_marked_applications(session: Session) -> set[int]:
     """Return the applications with a marked record in their case, or with masks in their §."""
     marked_cases = select(Record.case_id).where(Record.confidentiality_provision != "")
     marked = session.scalars(select(Application.id).where(Application.case_id.in_(marked_cases)))
-    return {*marked, *open_data.masked(session)}
+    return {*marked, *open_data.get_masked_application_ids(session)}
 
 
 def _find_describing(initiative: Initiative, last_day: date) -> Application:

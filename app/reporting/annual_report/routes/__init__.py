@@ -14,8 +14,8 @@ from app.association.register.domain import CasePanel, DecisionCited
 from app.association.register.services import map_decision_urls
 from app.documents.files.domain import DOCX
 from app.finance.statements.queries import part_years
-from app.funding.figures.domain.exhibits import tables_in
-from app.funding.figures.services import as_word, as_workbook
+from app.funding.figures.domain.exhibits import iter_tables
+from app.funding.figures.services import render_word, render_workbook
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor, Permission, is_auditor
 from app.kernel.core.hooks import PanelLink, Task
@@ -307,7 +307,7 @@ def word(year: int, name: str) -> ViewResponse:
     session, found = db.session(), load(year, name, READ_DOCUMENT)
     if found.state is not DocumentState.DRAFTING:
         return web.download_stored(db.or_404(found.final or found.frozen))
-    content = as_word(session, services.paper_of(session, found))
+    content = render_word(session, services.paper_of(session, found))
     return web.download(content, filename=f"{found.title}, utkast.docx", media_type=DOCX)
 
 
@@ -317,7 +317,7 @@ def workbook(year: int, name: str) -> ViewResponse:
     """Download the document's tables as an Excel file."""
     found = load(year, name, READ_DOCUMENT)
     paper = services.paper_of(db.session(), found)
-    content = as_workbook(found.title, tables_in((*paper.chapters, *paper.annexes)))
+    content = render_workbook(found.title, iter_tables((*paper.chapters, *paper.annexes)))
     return download_xlsx(content, found.title)
 
 

@@ -15,8 +15,8 @@ from app.association.register.domain import RecordDirection
 from app.documents.files.services import store, validate_upload
 from app.finance.statements.domain import MissingInput, checks, thousands
 from app.finance.statements.queries import statements
-from app.funding.figures.domain import keeping, secrecy
-from app.funding.figures.domain.exhibits import WholeDocument, tables_in
+from app.funding.figures.domain import secrecy, snapshots
+from app.funding.figures.domain.exhibits import WholeDocument, iter_tables
 from app.funding.initiatives import queries as initiative_queries
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
@@ -212,13 +212,13 @@ def changed_since(session: Session, found: YearDocument) -> Changes | None:
     if not domain.follows_books(found.kind, found.state):
         return None
     now = draft_of(session, found).tables
-    if keeping.digest(now) == found.figures_sha256:
+    if snapshots.hash_figures(now) == found.figures_sha256:
         return None
     frozen = queries.frozen_paper(found)
-    then = [*tables_in((*frozen.chapters, *frozen.annexes))]
+    then = [*iter_tables((*frozen.chapters, *frozen.annexes))]
     if frozen.edition < documents.EDITION:  # a table that came or went says nothing of the figures
         shared = {table.key for table in then} & {table.key for table in now}
         then = [table for table in then if table.key in shared]
         now = tuple(table for table in now if table.key in shared)
-    captions = keeping.changed(then, checks.drop_newer_tables(now, then))
+    captions = snapshots.list_changed_tables(then, checks.drop_newer_tables(now, then))
     return Changes(captions, [*checks.moved(then, now)]) if captions else None

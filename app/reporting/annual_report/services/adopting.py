@@ -16,8 +16,8 @@ from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
 from app.finance.budget.queries import board_meetings
 from app.finance.budget.services import adopting as budget
-from app.funding.figures.domain import keeping
-from app.funding.figures.services import keep_as_word
+from app.funding.figures.domain import snapshots
+from app.funding.figures.services import store_as_word
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -63,10 +63,13 @@ def freeze(session: Session, *, actor: Actor, document_id: int, release_reason: 
         draft = draft_of(session, found)  # the budget is no longer called a draft
     found.case = found.case or register.open_case(session, actor=actor, heading=found.title)
     paper = build_paper(session, found, draft)
-    found.frozen = keep_as_word(
+    found.frozen = store_as_word(
         session, paper, actor=actor, filename=f"{found.title}.docx", after=found.frozen
     )
-    found.chapters, found.figures_sha256 = keeping.written(paper), keeping.digest(draft.tables)
+    found.chapters, found.figures_sha256 = (
+        snapshots.serialize_document(paper),
+        snapshots.hash_figures(draft.tables),
+    )
     sentence = f"låste dokumentet som version {found.frozen.number}"
     advance(session, actor, found, DocumentEvent.FREEZE, sentence)
     _renew_annex(session, actor, found)

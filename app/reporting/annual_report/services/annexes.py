@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.finance.budget import queries as budget
 from app.finance.statements.domain import Statements, operations, thousands
-from app.funding.figures.domain.exhibits import Chapter, Table, as_annex
+from app.funding.figures.domain.exhibits import Chapter, Table, convert_to_annex
 from app.funding.ledger.domain import Ledger
 from app.funding.ledger.queries import read_entries
 from app.reporting.annual_report.domain import PaperKind, initiatives
@@ -58,7 +58,7 @@ def build_annex(
             goal_queries.chapters(session, year, GoalDocument.ACCOUNTS),
             has_initiatives=AnnexKind.INITIATIVES in document.annexes,
         )
-    return as_annex(heading, chapters) if chapters else ()
+    return convert_to_annex(heading, chapters) if chapters else ()
 
 
 def _list_comments(session: Session, document: YearDocument) -> list[str]:

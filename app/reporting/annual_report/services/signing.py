@@ -11,7 +11,7 @@ from app.association.reminders.services import queue_reminder_email
 from app.association.reminders.services.arrivals import record_arrival
 from app.documents.files.services import describe_file_damage, validate_upload
 from app.documents.sealing import services as sealing
-from app.funding.figures.services import keep_as_word
+from app.funding.figures.services import store_as_word
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -187,7 +187,7 @@ def make_final(session: Session, actor: Actor | None, found: YearDocument) -> No
     frozen = db.or_404(found.frozen)
     adopted_on = db.or_404(found.adopted_on)
     paper = documents.final(found, queries.frozen_paper(found), adopted_on, frozen.sha256)
-    found.final = keep_as_word(session, paper, actor=actor, filename=frozen.filename, after=frozen)
+    found.final = store_as_word(session, paper, actor=actor, filename=frozen.filename, after=frozen)
     register.register_record(
         session,
         actor=actor,

@@ -3,7 +3,7 @@
 import re
 from enum import StrEnum
 
-from app.funding.figures.domain.showing import percent
+from app.funding.figures.domain.display import compute_percent
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
 from app.kernel.core.errors import DomainError
 from app.kernel.text import sensitive
@@ -100,7 +100,7 @@ def check_texts(**texts: str) -> None:
         if numbers := sensitive.truncated_personal_numbers(text):
             raise DomainError("social.personal_number", field=field, number=numbers[0])
         for found in (one for pattern in _SHARES for one in pattern.finditer(text)):
-            right = percent(int(found["part"]), int(found["whole"]))
+            right = compute_percent(int(found["part"]), int(found["whole"]))
             if right != int(found["said"]):
                 raise DomainError(
                     "social.other_share", field=field, right=right, **found.groupdict()

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from app.funding.figures.domain import Gender, showing
+from app.funding.figures.domain import Gender, display
 from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table
 from app.funding.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, GoalVerdict, JudgedGoal
 from app.funding.figures.domain.prose import ProseField
@@ -181,7 +181,9 @@ def fields(
         yield ProseField("ar", "Året", str(year))
         for name, (cell, explanation) in _COUNTED.items():
             shown = participants.shown[cell] if participants else None
-            yield ProseField(name, explanation, None if shown is None else showing.number(shown))
+            yield ProseField(
+                name, explanation, None if shown is None else display.format_count(shown)
+            )
         index = gender.index(measures)
         yield ProseField("index", "Jämställdhetsindex", None if index is NOTHING else index.words)
         yield ProseField("mal", "Hur många mål som är uppnådda", summary([*goals.values()]))

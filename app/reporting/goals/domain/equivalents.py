@@ -5,8 +5,16 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from app.funding.figures.domain import Gender, showing
-from app.funding.figures.domain.exhibits import Cell, Chart, Row, RowWeight, Table, Unit, count_cell
+from app.funding.figures.domain import Gender, display
+from app.funding.figures.domain.exhibits import (
+    Cell,
+    Chart,
+    Row,
+    RowWeight,
+    Table,
+    Unit,
+    build_count_cell,
+)
 from app.kernel.core.money import NBSP
 from app.kernel.text.swedish import format_day, join_words
 from app.reporting.goals.domain.goals import NOTHING, Reading
@@ -56,7 +64,7 @@ class Mean:
     @property
     def tenths(self) -> int:
         """The share in tenths of a per cent."""
-        return showing.percent(10 * self.count, self.inhabitants)
+        return display.compute_percent(10 * self.count, self.inhabitants)
 
     @property
     def monthly(self) -> tuple[int, int]:
@@ -124,7 +132,7 @@ def _share(found: Mean | None) -> Cell:
 
 
 def _counts(found: Mean | None) -> list[Cell]:
-    return [count_cell(one) for one in found.monthly] if found else [Cell("–")] * 2
+    return [build_count_cell(one) for one in found.monthly] if found else [Cell("–")] * 2
 
 
 def _change(now: Mean | None, before: Mean | None) -> Cell:
@@ -218,7 +226,7 @@ def reading(figures: Figures, places: Collection[str], year: int) -> Reading:
     now, before = (mean(figures, ours, one, months) for one in (year, year - 1))
     if not (now and before):
         return NOTHING
-    count, inhabitants = map(showing.number, now.monthly)
+    count, inhabitants = map(display.format_count, now.monthly)
     where = f" i {join_words(ours)}" if len(ours) < len(places) else ""
     return Reading(
         f"{count} av {inhabitants} invånare{where} ({_share(now).text}) "

@@ -3,9 +3,9 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
+from app.funding.figures.domain.display import HIDDEN, compute_percent, format_share
 from app.funding.figures.domain.exhibits import Cell, Row, Table
 from app.funding.figures.domain.goals import GoalResult
-from app.funding.figures.domain.showing import HIDDEN, percent, share
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import NBSP
 from app.reporting.goals.domain import goals
@@ -84,10 +84,10 @@ def compared(name: str, source: str, pair: Pair | None, least: int) -> Compared:
         said = HIDDEN if max(wholes) or pair.hidden else "–"
         return Compared(name, said, said, rule, None)
     parts = list(zip((pair.women, pair.men), wholes, strict=True))
-    women, men = (percent(part, whole) for part, whole in parts)
+    women, men = (compute_percent(part, whole) for part, whole in parts)
     even = abs(women - men) <= MOST_POINTS if apart else max(women, men) <= MOST_SHARE
     of = "svarande" if apart else "personer"
-    read = [goals.of_persons(GoalResult(share(*one, of), *one), least) for one in parts]
+    read = [goals.of_persons(GoalResult(format_share(*one, of), *one), least) for one in parts]
     if pair.hidden or (not apart and any(one.hidden for one in read)):
         # Of seven persons only three and four are even, so the verdict would reveal both groups.
         telling = not apart and both * (100 - MOST_SHARE) < least * 100
@@ -100,7 +100,7 @@ def index(measures: Sequence[Compared]) -> Reading:
     judged = [one.even for one in measures if one.even is not None]
     if not judged:
         return goals.NOTHING
-    value = percent(sum(judged), len(judged))
+    value = compute_percent(sum(judged), len(judged))
     return Reading(f"{value} ({sum(judged)} av {len(judged)} mått)", value)
 
 

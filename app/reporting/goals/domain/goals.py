@@ -5,8 +5,8 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 
 from app.funding.figures.domain import goals
+from app.funding.figures.domain.display import format_count, reveals_persons
 from app.funding.figures.domain.goals import GoalResult, GoalVerdict, JudgedGoal
-from app.funding.figures.domain.showing import number, reveals_persons
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import NBSP
 from app.kernel.text import parsing
@@ -109,7 +109,7 @@ class Aim:
         """Return "Minst 40 %", "Högst 85" or "Ja"."""
         unit = f"{NBSP}%" if self.yardstick.scale is Scale.SHARE else ""
         bound = BOUND_WORDS.get(self.bound)
-        return f"{bound} {number(self.target)}{unit}" if bound else "Ja"
+        return f"{bound} {format_count(self.target)}{unit}" if bound else "Ja"
 
 
 @dataclass(frozen=True, slots=True)
@@ -146,7 +146,9 @@ def of_persons(found: GoalResult, least: int, *, hidden: bool = False) -> Readin
     if reveals and part < least:
         return Reading(f"Färre än {least} av {of_whom}", part, whole, hidden=True)
     if reveals:
-        return Reading(f"Fler än {number(whole - least)} av {of_whom}", part, whole, hidden=True)
+        return Reading(
+            f"Fler än {format_count(whole - least)} av {of_whom}", part, whole, hidden=True
+        )
     words = "Dolt, för att inte röja en liten grupp" if hidden else found.words
     return Reading(words, part, whole, hidden)
 
@@ -159,7 +161,7 @@ def typed(goal: Aim, least: int) -> Reading:
         return Reading(goal.result, int(goal.result == "Ja"))
     if goal.yardstick.scale is Scale.NUMBER:
         return _counted(goal.result)
-    found = goals.typed(goal.result)
+    found = goals.parse_result(goal.result)
     if found.fault == "goal.over_whole":
         raise DomainError("social.over_whole", field="result")
     if not found.whole:
@@ -176,7 +178,7 @@ def _counted(text: str) -> Reading:
         value = -1
     if value < 0 or "%" in text or "procent" in text.lower():
         raise DomainError("social.no_number", field="result")
-    return Reading(number(value), value)
+    return Reading(format_count(value), value)
 
 
 def outcome(goal: Aim, readings: Mapping[str, Reading], least: int) -> JudgedGoal:
@@ -189,7 +191,7 @@ def outcome(goal: Aim, readings: Mapping[str, Reading], least: int) -> JudgedGoa
     elif goal.bound is Bound.YES:
         met = bool(found.value)
     else:
-        met = goals.reaches(goal.target_words, GoalResult("", found.value, found.whole))
+        met = goals.meets_target(goal.target_words, GoalResult("", found.value, found.whole))
     shown = replace(found, value=None, whole=None) if found.hidden else found
     return JudgedGoal(
         text=goal.text,

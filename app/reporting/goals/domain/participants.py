@@ -5,17 +5,17 @@ from dataclasses import dataclass
 
 from app.funding.figures import domain
 from app.funding.figures.domain import BreakdownChoice, Common, FigureCount, Gender, Measure
-from app.funding.figures.domain.exhibits import Row, RowWeight, Table, count_cell
-from app.funding.figures.domain.goals import GoalResult
-from app.funding.figures.domain.showing import (
+from app.funding.figures.domain.display import (
+    describe_hidden_groups,
+    format_count,
+    format_share,
+    hide_small_groups,
     is_small,
     is_unanimous,
-    number,
-    share,
-    why_hidden,
-    without_small,
 )
-from app.funding.reports.domain.results import ParticipantResults, results
+from app.funding.figures.domain.exhibits import Row, RowWeight, Table, build_count_cell
+from app.funding.figures.domain.goals import GoalResult
+from app.funding.reports.domain.results import ParticipantResults, compute_participant_results
 from app.reporting.goals.domain import goals
 from app.reporting.goals.domain.gender import Pair
 
@@ -70,7 +70,7 @@ class Participants:
             row = rows.get(key, key)
             part = self.exact[row, Gender.ALL]
             hidden = self.shown[row, Gender.ALL] is None
-            said = GoalResult(share(part, ended, "avslutade"), part, ended)
+            said = GoalResult(format_share(part, ended, "avslutade"), part, ended)
             # "Färre än 5 av 12" would print a whole that is hidden.
             found[key] = (
                 goals.TOO_FEW
@@ -81,7 +81,7 @@ class Participants:
 
     def _number(self, row: str) -> goals.Reading:
         value, shown = self.exact[row, Gender.ALL], self.shown[row, Gender.ALL]
-        return goals.Reading(number(shown).capitalize(), value, hidden=shown is None)
+        return goals.Reading(format_count(shown).capitalize(), value, hidden=shown is None)
 
     def pair(self, row: str) -> Pair:
         """Return the women and men of a row."""
@@ -99,15 +99,15 @@ class Participants:
         # Even an empty row for a reason would reveal why a small group ended.
         reasons = any(self.shown[one, Gender.ALL] for one in Common)
         whole = [
-            Row(key, label, tuple(count_cell(self.shown[key, one]) for one in genders))
+            Row(key, label, tuple(build_count_cell(self.shown[key, one]) for one in genders))
             for key, label in _ROWS.items()
             if key not in domain.COMMON_WORDS or (reasons and self.exact[key, Gender.ALL])
         ]
         each = [
-            Row(str(key), names[key], tuple(count_cell(line[one]) for one in _BY_INITIATIVE))
+            Row(str(key), names[key], tuple(build_count_cell(line[one]) for one in _BY_INITIATIVE))
             for key, line in self.results.lines.items()
         ]
-        sums = tuple(count_cell(self.results.whole[one]) for one in _BY_INITIATIVE)
+        sums = tuple(build_count_cell(self.results.whole[one]) for one in _BY_INITIATIVE)
         each.append(Row("all", "Totalt", sums, RowWeight.SUM))
         return (
             self._table("participants", "Alla insatser", ("Grupp", *genders.values()), whole),
@@ -115,7 +115,7 @@ class Participants:
         )
 
     def _table(self, key: str, caption: str, columns: tuple[str, ...], rows: list[Row]) -> Table:
-        note = why_hidden(self.results.least)
+        note = describe_hidden_groups(self.results.least)
         hidden = any(cell.value is None for row in rows for cell in row.cells)
         return Table(key, caption, columns, tuple(rows), note if hidden else "")
 
@@ -127,12 +127,15 @@ def _column(
     gender: Gender | None,
 ) -> dict[str, int]:
     during = [one for one in counts if one.ends_on.year == year]
-    earlier = domain.ongoing([one for one in counts if one.ends_on.year < year], gender)
-    earlier += domain.total(during, Measure.CARRIED, gender=gender)
-    new = domain.total(during, Measure.NEW, gender=gender)
+    earlier = domain.count_ongoing([one for one in counts if one.ends_on.year < year], gender)
+    earlier += domain.sum_figures(during, Measure.CARRIED, gender=gender)
+    new = domain.sum_figures(during, Measure.NEW, gender=gender)
     ends = {
-        one.value: domain.total(
-            during, Measure.ENDED, gender=gender, among=domain.keys_of(choices, {one})
+        one.value: domain.sum_figures(
+            during,
+            Measure.ENDED,
+            gender=gender,
+            breakdowns=domain.get_keys_in_classes(choices, {one}),
         )
         for one in Common
     }
@@ -172,7 +175,7 @@ def participants(
         for whole, ways in _SUMS.items()
         for parts in ways
     ]
-    found = results(counts, choices, year=year, least=least)
+    found = compute_participant_results(counts, choices, year=year, least=least)
     same = {"women": Gender.WOMEN, "men": Gender.MEN, "others": Gender.NOT_STATED}
     telling = [
         ("participants", same[name]) if name in same else (name, Gender.ALL)
@@ -184,7 +187,7 @@ def participants(
     telling += [
         (one.common.value, Gender.ALL)
         for one in choices
-        if one.name not in told and domain.total(during, Measure.ENDED, among={one.key})
+        if one.name not in told and domain.sum_figures(during, Measure.ENDED, breakdowns={one.key})
     ]
     # That none of two women went to work tells how it went for both.
     few = [column for column in columns if is_small(cells["ended", column], least)]
@@ -195,4 +198,4 @@ def participants(
         if is_unanimous(cells["to_work", column], cells["ended", column], least)
         for row in ("to_work", *(reason.value for reason in domain.WORK_OR_STUDIES))
     ]
-    return Participants(cells, without_small(cells, sums, least, telling), found)
+    return Participants(cells, hide_small_groups(cells, sums, least, telling), found)

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from functools import lru_cache
 
 from app.funding.figures.domain import GENDERS, Gender
-from app.funding.figures.domain.showing import number
+from app.funding.figures.domain.display import format_count
 from app.kernel.core.errors import DomainError
 from app.kernel.text import unread
 from app.kernel.text.cleaning import clean_line, fold_for_search
@@ -324,7 +324,7 @@ def read(rows: _Rows, places: Collection[str], preferred_ages: str = USUAL_AGES)
         raise _lacks("”Folkmängd”" if counted else "”Summa helårsekvivalenter”")
     for key, (count, whole) in figures.items():
         if count > whole:
-            said = {"what": _named(key), "count": number(count), "whole": number(whole)}
+            said = {"what": _named(key), "count": format_count(count), "whole": format_count(whole)}
             raise DomainError("equivalents.over_whole", field="file", **said)
     unreported = _find_unreported(months)
     for key in unreported:

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.documents.files.domain import DOCX
 from app.funding.figures import services as figures
-from app.funding.figures.domain.exhibits import WholeDocument, tables_in
+from app.funding.figures.domain.exhibits import WholeDocument, iter_tables
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import PanelLink
 from app.kernel.database import db
@@ -67,7 +67,7 @@ def word(year: int, name: str) -> ViewResponse:
 
 
 def _download_word(paper: WholeDocument) -> ViewResponse:
-    content = figures.as_word(db.session(), paper)
+    content = figures.render_word(db.session(), paper)
     return download(content, filename=f"{paper.title}.docx", media_type=DOCX)
 
 
@@ -76,7 +76,9 @@ def _download_word(paper: WholeDocument) -> ViewResponse:
 def excel(year: int, name: str) -> ViewResponse:
     """Download the tables of the styrkort or socialt bokslut as an Excel file."""
     paper = db.or_404(queries.paper(db.session(), year, GoalDocument(name)))
-    return download_xlsx(figures.as_workbook(paper.title, tables_in(paper.chapters)), paper.title)
+    return download_xlsx(
+        figures.render_workbook(paper.title, iter_tables(paper.chapters)), paper.title
+    )
 
 
 @pages.get(f"/resultat/{routes.NUMBER}/{_NAME}.docx")

@@ -3,7 +3,7 @@
 from flask import Blueprint, render_template
 
 from app.funding.figures import services as figures
-from app.funding.figures.domain.exhibits import Chapter, tables_in
+from app.funding.figures.domain.exhibits import Chapter, iter_tables
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import (
@@ -87,8 +87,8 @@ def scb_excel(year: int) -> ViewResponse:
     found, ages = queries.select_figures(queries.saved_files(db.session()), year)
     title = f"Helårsekvivalenter {year}"
     shown = db.or_404(equivalents.exhibits(found, queries.places(db.session()), year, ages) or None)
-    tables = [*tables_in([Chapter(title, shown)]), *equivalents.by_month(found, year, ages)]
-    return download_xlsx(figures.as_workbook(title, tables), title)
+    tables = [*iter_tables([Chapter(title, shown)]), *equivalents.by_month(found, year, ages)]
+    return download_xlsx(figures.render_workbook(title, tables), title)
 
 
 @pages.route(f"{_SCB}/las-in", methods=GET_POST)

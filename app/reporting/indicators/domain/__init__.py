@@ -4,8 +4,8 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from app.funding.figures.domain import Gender
+from app.funding.figures.domain.display import compute_percent
 from app.funding.figures.domain.exhibits import Chapter
-from app.funding.figures.domain.showing import percent
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
 from app.kernel.core.hooks import PanelLink
 
@@ -41,7 +41,7 @@ class Share:
     @property
     def percent(self) -> int:
         """The share in whole per cent. There must be at least one answer."""
-        return percent(self.part, self.whole)
+        return compute_percent(self.part, self.whole)
 
 
 @dataclass(frozen=True, slots=True)

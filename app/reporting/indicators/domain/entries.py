@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
-from app.funding.figures.domain import Gender, showing
+from app.funding.figures.domain import Gender, display
 from app.kernel.core.money import NBSP
 from app.reporting.indicators.domain import Ask, Share
 from app.reporting.surveys.domain import AskedQuestion, catalogue
@@ -150,5 +150,5 @@ def outside(everybody: int, women: int | None, men: int | None) -> str:
 def parts_giving(share: int, whole: int) -> list[int]:
     """Return the counts out of ``whole`` that give a percentage, rounded or else truncated."""
     near = range(max(0, (share - 1) * whole // 100), min(whole, (share + 1) * whole // 100) + 1)
-    rounded = [part for part in near[:ALL_OF_IT] if showing.percent(part, whole) == share]
+    rounded = [part for part in near[:ALL_OF_IT] if display.compute_percent(part, whole) == share]
     return rounded or [part for part in near[:ALL_OF_IT] if 100 * part // whole == share]

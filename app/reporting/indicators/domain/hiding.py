@@ -8,7 +8,7 @@ from collections.abc import Collection, Mapping
 from typing import NamedTuple
 
 from app.funding.figures.domain import Gender
-from app.funding.figures.domain.showing import is_small, is_unanimous, without_small
+from app.funding.figures.domain.display import hide_small_groups, is_small, is_unanimous
 from app.reporting.indicators.domain import FEWEST, Share
 
 
@@ -91,7 +91,7 @@ def _hidden(grid: Grid, least: int, already: Collection[Margin]) -> set[Margin]:
     sums = [(Gender.ALL, genders), (Gender.ALL, places)]
     gone = set(already)
     while True:
-        gone = {key for key, n in without_small(sizes, sums, least, gone).items() if n is None}
+        gone = {key for key, n in hide_small_groups(sizes, sums, least, gone).items() if n is None}
         shown = [place for place in places if place not in gone]
         if not shown or not _cross(grid, gone, least):
             return gone

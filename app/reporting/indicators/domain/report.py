@@ -6,8 +6,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from app.funding.figures.domain import GENDERS, Gender, exhibits
+from app.funding.figures.domain.display import HIDDEN, compute_percent, format_count
 from app.funding.figures.domain.exhibits import Cell, Chapter, Chart, Row, RowWeight, Table, Unit
-from app.funding.figures.domain.showing import HIDDEN, number, percent
 from app.kernel.core.money import NBSP
 from app.kernel.text.notation import Block, shift_formats
 from app.kernel.text.rich_text import RichText, has_own_blocks
@@ -54,7 +54,7 @@ def _result(among: Mapping[Margin, Share | None], margin: Margin) -> tuple[Cell,
     share = among.get(margin)
     if share is None:
         return (Cell(HIDDEN), Cell(HIDDEN)) if margin in among else (_NONE, _NONE)
-    of = f"{number(share.part)} av {number(share.whole)}".replace(" ", NBSP)
+    of = f"{format_count(share.part)} av {format_count(share.whole)}".replace(" ", NBSP)
     return _share(share.percent), Cell(of)
 
 
@@ -193,7 +193,7 @@ class Report:
         )
         cells = (
             cell
-            for table in exhibits.tables_in(chapters)
+            for table in exhibits.iter_tables(chapters)
             for row in table.rows
             for cell in row.cells
         )
@@ -207,8 +207,8 @@ class Report:
         now, before = self.now, self.before
         answers, earlier = (sum(t.answers for t in one.turnouts.values()) for one in (now, before))
         if answers:
-            compared = f", mot {number(earlier)} år {before.year}" if earlier else ""
-            yield f"År {now.year} kom det in {number(answers)} svar{compared}."
+            compared = f", mot {format_count(earlier)} år {before.year}" if earlier else ""
+            yield f"År {now.year} kom det in {format_count(answers)} svar{compared}."
         figures = [one for one in now.answered if one.ask.positive]
         shown = [(one, one.share) for one in figures if one.share]
         lasts = [
@@ -243,7 +243,7 @@ class Report:
         now, then = (
             sum(t.answers for t in one.turnouts.values()) for one in (self.now, self.before)
         )
-        both = exhibits.count_cell(now), exhibits.count_cell(then) if then else _NONE
+        both = exhibits.build_count_cell(now), exhibits.build_count_cell(then) if then else _NONE
         rows.append(Row("all", "Alla", both, RowWeight.SUM))
         years = (f"Svar {self.now.year}", f"Svar {self.before.year}")
         columns = ("Grupp", *years, "Kvinnor", "Män", "Tillfrågade", "Andel som svarat", "Riket")
@@ -307,7 +307,14 @@ class Report:
         if not whole:
             return f"{_caption(ask)} För få svar, eller svar som röjer var och en."
         rows = [
-            Row(str(at), word, (_share(percent(n, whole)), Cell(f"{number(n)} av {number(whole)}")))
+            Row(
+                str(at),
+                word,
+                (
+                    _share(compute_percent(n, whole)),
+                    Cell(f"{format_count(n)} av {format_count(whole)}"),
+                ),
+            )
             for at, (word, n) in enumerate(zip(ask.answers, figure.spread, strict=True))
         ]
         table = Table(key, f"{_caption(ask)} Alla svar", ("Svar", "Andel", "Antal"), tuple(rows))
@@ -316,7 +323,7 @@ class Report:
 
 def sheets(chapters: Iterable[Chapter]) -> list[Table]:
     """Return the tables for a workbook, merging the question tables onto one sheet."""
-    tables = list(exhibits.tables_in(chapters))
+    tables = list(exhibits.iter_tables(chapters))
     questions = [one for one in tables if one.key.startswith(_QUESTION)]
     rows = tuple(
         row
@@ -350,17 +357,17 @@ def _trends(
 def _responded(turnout: Turnout, earlier: Turnout | None, margin: Margin) -> tuple[Cell, ...]:
     def answers(one: Turnout | None, of: Margin) -> Cell:
         if one and of is Gender.ALL:
-            return exhibits.count_cell(one.answers)
-        return exhibits.count_cell(one.parts[of]) if one and of in one.parts else _NONE
+            return exhibits.build_count_cell(one.answers)
+        return exhibits.build_count_cell(one.parts[of]) if one and of in one.parts else _NONE
 
     now, asked, whole = answers(turnout, margin), turnout.asked.get(margin), margin is Gender.ALL
     # With more answers than people asked, a link was passed on: there is no rate.
-    rate = percent(now.value or 0, asked) if asked and (now.value or 0) <= asked else None
+    rate = compute_percent(now.value or 0, asked) if asked and (now.value or 0) <= asked else None
     return (
         now,
         answers(earlier, margin),
         *(answers(turnout, one) if whole else Cell("") for one in (Gender.WOMEN, Gender.MEN)),
-        _NONE if asked is None else exhibits.count_cell(asked),
+        _NONE if asked is None else exhibits.build_count_cell(asked),
         _share(rate),
         _share(turnout.national) if whole else Cell(""),
     )

@@ -8,7 +8,7 @@ from fractions import Fraction
 from functools import cached_property
 
 from app.funding.figures.domain import Gender
-from app.funding.figures.domain.showing import is_small, is_unanimous, reveals_persons
+from app.funding.figures.domain.display import is_small, is_unanimous, reveals_persons
 from app.reporting.indicators.domain import Ask, KeyFigure, Share, entries
 from app.reporting.indicators.domain.entries import (
     ASKS,

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from decimal import ROUND_HALF_UP, Decimal
 
 from app.funding.figures.domain import Gender
-from app.funding.figures.domain.showing import percent
+from app.funding.figures.domain.display import compute_percent
 from app.kernel.text import cleaning, parsing
 from app.kernel.text.parsing import ParseError
 from app.reporting.indicators.domain import entries
@@ -74,7 +74,7 @@ class Written:
     def _national(self, _gender: Gender, text: str) -> tuple[int | None, int | None]:
         found = _OF.fullmatch(text)
         if found and (whole := parsing.parse_integer(found[2])):
-            return percent(parsing.parse_integer(found[1]), whole), None
+            return compute_percent(parsing.parse_integer(found[1]), whole), None
         return self._per_cent(text), None
 
     def _own(self, gender: Gender, text: str) -> tuple[int | None, int | None]:
@@ -112,12 +112,14 @@ class Written:
             raise ParseError(f"{said} kan vara flera antal. Skriv antalet i stället.")
         if not parts:
             below = max(0, min(share * whole // 100, whole - 1))
-            near = (f"{n} svar är {per_cent(percent(n, whole))}" for n in (below, below + 1))
+            near = (
+                f"{n} svar är {per_cent(compute_percent(n, whole))}" for n in (below, below + 1)
+            )
             raise ParseError(
                 f"{said} går inte ihop: {' och '.join(near)}. {_nearest(share, whole)}".strip()
             )
-        if percent(parts[0], whole) != share:
-            rounded = per_cent(percent(parts[0], whole))
+        if compute_percent(parts[0], whole) != share:
+            rounded = per_cent(compute_percent(parts[0], whole))
             self.remarks.append(f"{said} läses som {parts[0]} svar, som avrundas till {rounded}.")
         return parts[0]
 
@@ -142,7 +144,9 @@ class Written:
 def _nearest(share: int, whole: int) -> str:
     """Suggest nearby counts that give the share: a report's n is often the whole group's."""
     for other in (whole + step for step in _NEAR if whole + step > 0):
-        if parts := [n for n in entries.parts_giving(share, other) if percent(n, other) == share]:
+        if parts := [
+            n for n in entries.parts_giving(share, other) if compute_percent(n, other) == share
+        ]:
             return f"Frågan kan ha ett annat antal svar. Skriv i så fall {parts[0]} av {other}."
     return ""
 

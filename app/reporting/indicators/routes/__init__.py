@@ -148,7 +148,7 @@ def _paper(year: int) -> WholeDocument:
 def word(year: int) -> ViewResponse:
     """Download the indicator report as Word, with small groups hidden for all (rule SMALL)."""
     paper = _paper(year)
-    content = figures.as_word(db.session(), paper)
+    content = figures.render_word(db.session(), paper)
     return download(content, filename=f"{paper.title}.docx", media_type=DOCX)
 
 
@@ -157,4 +157,4 @@ def word(year: int) -> ViewResponse:
 def excel(year: int) -> ViewResponse:
     """Download the indicator report's tables as Excel, with small groups hidden."""
     paper = _paper(year)
-    return download_xlsx(figures.as_workbook(paper.title, sheets(paper.chapters)), paper.title)
+    return download_xlsx(figures.render_workbook(paper.title, sheets(paper.chapters)), paper.title)

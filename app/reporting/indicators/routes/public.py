@@ -3,7 +3,7 @@
 from flask import Blueprint, render_template, url_for
 
 from app.funding.figures import services as figures
-from app.funding.figures.domain.exhibits import tables_in
+from app.funding.figures.domain.exhibits import iter_tables
 from app.kernel.core.errors import NotFound
 from app.kernel.core.hooks import PanelLink
 from app.kernel.database import db
@@ -69,7 +69,7 @@ def part(year: int, key: str) -> ViewResponse:
         year=year,
         offer=offer,
         chapters=chapters,
-        has_tables=any(tables_in(chapters)),
+        has_tables=any(iter_tables(chapters)),
     )
 
 
@@ -81,7 +81,9 @@ def excel(year: int, key: str) -> ViewResponse:
     tables = report.sheets(offer.chapters())
     if not tables:
         raise NotFound
-    return download_xlsx(figures.as_workbook(f"{offer.title} {year}", tables), f"Resultat {year}")
+    return download_xlsx(
+        figures.render_workbook(f"{offer.title} {year}", tables), f"Resultat {year}"
+    )
 
 
 @routes.pages.route("/<int:year>/publicera", methods=GET_POST)

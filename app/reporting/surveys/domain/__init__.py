@@ -7,14 +7,14 @@ from datetime import date
 from enum import StrEnum
 
 from app.funding.figures.domain import GENDERS, Gender
-from app.funding.initiatives.domain import owner, owns
+from app.funding.initiatives.domain import has_applicant_role, is_on_owner_side
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
 from app.kernel.core.errors import DomainError
 from app.kernel.core.state_machine import StateMachine, Transition
 
 SEE_SURVEYS = permission("surveys.see", is_office, is_board, is_auditor)
 HANDLE_SURVEYS = permission("surveys.handle", is_office)
-HAND_OUT = permission("surveys.hand_out", is_office, (owner, owns))
+HAND_OUT = permission("surveys.hand_out", is_office, (has_applicant_role, is_on_owner_side))
 
 SENTENCES = {
     "survey.twice": "Det finns redan en enkät som heter så det året. Välj ett annat namn.",

@@ -6,7 +6,7 @@ from hashlib import sha256
 from itertools import zip_longest
 
 from app.funding.figures.domain import Gender
-from app.funding.figures.domain.showing import is_small
+from app.funding.figures.domain.display import is_small
 from app.reporting.surveys.domain import AskedQuestion, Group, SurveyState
 
 SHEETS = "sheets"  # in the place of a question's key: how many forms there are, as one number

@@ -40,7 +40,9 @@ def _link(year: int, survey_id: int, link_id: int) -> SurveyInvitation:
     if not require_actor().may(HANDLE_SURVEYS):
         if link.initiative_id is None or survey.state is SurveyState.DRAFT:
             raise NotFound
-        initiatives.initiative_for(db.session(), require_actor(), link.initiative_id, HAND_OUT)
+        initiatives.get_permitted_initiative(
+            db.session(), require_actor(), link.initiative_id, HAND_OUT
+        )
     return link
 
 
@@ -54,7 +56,7 @@ def _format_public_label(link: SurveyInvitation, say: wording.Voice) -> str:
 def panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativePanel | None:
     """Build the panel of an initiative's open survey links, for users who hand them out."""
     links = queries.open_links(session, initiative.id) if actor.may(HAND_OUT) else ()
-    if links and actor.may(HAND_OUT, initiatives.access(session, initiative)):
+    if links and actor.may(HAND_OUT, initiatives.load_access(session, initiative)):
         return InitiativePanel(55, "reporting/surveys/_links.html", {"links": links})
     return None
 
@@ -67,7 +69,11 @@ def new_link(year: int, survey_id: int) -> ViewResponse:
     asked = {one.group for one in survey.questions}
     form = forms.LinkForm(initiative_id=request.args.get("insats", 0))
     form.group.choices = {key: one.name for key, one in survey.groups.items() if key in asked}
-    recent = (one for one in initiatives.every(db.session()) if one.ends_on.year >= year - 1)
+    recent = (
+        one
+        for one in initiatives.list_all_initiatives(db.session())
+        if one.ends_on.year >= year - 1
+    )
     form.initiative_id.choices = {"0": "Ingen särskild"} | {str(one.id): one.name for one in recent}
     if form.run_on_submit(
         services.invite, survey=survey, initiative_id=form.initiative_id.data or None

@@ -9,7 +9,7 @@ from sqlalchemy import update
 from sqlalchemy.orm import Session
 
 from app.funding.initiatives import queries as initiatives
-from app.funding.payments.domain import refuse_personal_numbers
+from app.funding.payments.domain import require_no_personal_numbers
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound
@@ -49,7 +49,7 @@ def create(
     questions: Iterable[AskedQuestion],
 ) -> Survey:
     """Make a draft that has no links yet; raises ``survey.twice``."""
-    refuse_personal_numbers(title=title)
+    require_no_personal_numbers(title=title)
     if queries.named(session, year, title):
         raise DomainError("survey.twice", field="title")
     made = Survey(year=year, title=title, group_list=[asdict(one) for one in groups])
@@ -97,7 +97,7 @@ def describe(
 ) -> None:
     """Update a survey's details; raises ``survey.twice``, ``.published`` or a conflict."""
     lock(session, survey)
-    refuse_personal_numbers(title=title, intro=intro)
+    require_no_personal_numbers(title=title, intro=intro)
     if queries.named(session, year, title) not in {None, survey}:
         raise DomainError("survey.twice", field="title")
     values = {"year": year, "title": title, "intro": intro, "last_day": last_day}
@@ -132,9 +132,9 @@ def invite(
     lock(session, survey)
     if not domain.questions_to(group, survey.questions):
         raise DomainError("survey.group_unasked", field="group")
-    refuse_personal_numbers(name=name)
+    require_no_personal_numbers(name=name)
     if initiative_id:
-        name = initiatives.initiative(session, initiative_id).name
+        name = initiatives.get_initiative(session, initiative_id).name
     if any((one.group, one.name) == (group, name) for one in survey.invitations):
         raise DomainError("survey.link_twice")
     link = add_link(survey, group, initiative_id, name)

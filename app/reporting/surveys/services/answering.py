@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.funding.figures.domain import GENDERS, Gender
-from app.funding.figures.domain.showing import is_small
+from app.funding.figures.domain.display import is_small
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError, NotFound

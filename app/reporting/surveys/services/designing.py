@@ -7,7 +7,7 @@ from dataclasses import asdict, replace
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
-from app.funding.payments.domain import refuse_personal_numbers
+from app.funding.payments.domain import require_no_personal_numbers
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import db, editing
@@ -88,7 +88,7 @@ def save_question(
     group = db.or_404(survey.groups.get(question.group))
     question = replace(question, key=question.key or _own_key())
     domain.check_question(question, survey.questions)
-    refuse_personal_numbers(
+    require_no_personal_numbers(
         text=question.text, help=question.help, answers="; ".join(question.answers)
     )
     row = next((one for one in survey.question_rows if one.key == question.key), None)
@@ -152,7 +152,7 @@ def translate(
     ]
     if not changed:
         return
-    refuse_personal_numbers(**{name: new for name, _, new, _ in changed})
+    require_no_personal_numbers(**{name: new for name, _, new, _ in changed})
     # Of two who share the work, each leaves the other's rows empty.
     kept = [(name, text, mine or theirs, theirs) for name, text, mine, theirs in changed]
     every = survey.translations | {language.code: {text: new for text, new in texts.items() if new}}

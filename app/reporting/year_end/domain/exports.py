@@ -15,8 +15,8 @@ from app.finance.books.domain.lines import OTHER_COST, STATE, StatementSection
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, whole_kronor
 from app.finance.budget.domain.plan import is_contribution
 from app.finance.ledger.domain.outlook import Outlook
+from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Row, Table
-from app.funding.figures.domain.showing import number
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.domain.activities import ADMINISTRATION
 from app.kernel.core.actor import is_office, permission
@@ -328,7 +328,7 @@ class Value:
     def _words(self, raw: int | str) -> str:
         figure = self._figure(raw)
         unit = f"{NBSP}{'tkr' if self.thousands else 'kr'}" * (self.field.kind is Kind.MONEY)
-        return figure if isinstance(figure, str) else number(figure) + unit
+        return figure if isinstance(figure, str) else format_count(figure) + unit
 
     @property
     def _raw(self) -> int | str | None:

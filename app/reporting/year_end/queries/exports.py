@@ -19,12 +19,12 @@ from app.finance.ledger.queries import read_outlook
 from app.finance.statements import queries as statements
 from app.funding.applications.domain import DIRECTION_WORDS, ApplicationKind, InitiativeDirection
 from app.funding.applications.models import Application
-from app.funding.applications.queries import list_answers
+from app.funding.applications.queries import map_answers_by_application
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Measure
 from app.funding.ledger.domain.activities import UNALLOCATED, Activity
-from app.funding.ledger.queries import activity_of
+from app.funding.ledger.queries import build_initiative_activity
 from app.funding.reports import queries as reports
 from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
@@ -134,14 +134,14 @@ def _initiatives(
     )
     is_booked = Initiative.id.in_([row.initiative_id for row in booked if row.initiative_id])
     schedules = reports.list_schedules(session, is_running | is_booked)
-    reported = reports.situation(session, schedules, year=year, today=clock.today(), least=0)
+    reported = reports.load_situation(session, schedules, year=year, today=clock.today(), least=0)
     exported = [schedule.initiative for schedule in schedules]
     ids = [initiative.application_id for initiative in exported]
-    answers = list_answers(session, ids)
+    answers = map_answers_by_application(session, ids)
     is_esf = Application.kind == ApplicationKind.ESF
     esf_ids = set(session.scalars(select(Application.id).where(Application.id.in_(ids), is_esf)))
     for found in exported:
-        amounts = _amounts(outlook, outcome, activity_of(found))
+        amounts = _amounts(outlook, outcome, build_initiative_activity(found))
         key = found.application_id
         facts = _described(found, answers[key], is_esf=key in esf_ids)
         facts = facts | _participants(reported, found) | amounts

@@ -11,10 +11,10 @@ from app.finance.books.domain import showing
 from app.finance.budget.queries import known_year
 from app.finance.statements import queries as statements
 from app.finance.statements.domain import PaperKind
-from app.funding.figures.services import as_workbook
+from app.funding.figures.services import render_workbook
 from app.funding.ledger.domain import Ledger, Measure
 from app.funding.ledger.queries import read_entries
-from app.funding.payments.queries import paid_in_or_for
+from app.funding.payments.queries import list_paid_in_or_for_year
 from app.kernel.core.errors import NotFound
 from app.kernel.database import db
 from app.kernel.http.authz import require_actor, requires, url_if_allowed
@@ -46,7 +46,7 @@ def show(year: int) -> ViewResponse:
     written = annual_report_queries.of_year(session, known_year(year))
     frozen = {kind: one for kind, one in written.items() if one.state is not DocumentState.DRAFTING}
     report = frozen.get(PaperKind.ANNUAL)
-    booked, payments = statements.booked(session, year), paid_in_or_for(session, year)
+    booked, payments = statements.booked(session, year), list_paid_in_or_for_year(session, year)
     ledger = Ledger.on(read_entries(session, [year]), None)
     cited = {grant.id: grant.decision_cited for one in payments for grant in one.grants}
     places = map_decision_urls(session, require_actor(), set(cited.values()))
@@ -82,4 +82,4 @@ def workbook(year: int) -> ViewResponse:
     if booked is None:
         raise NotFound(f"Bokföringen för {year} är inte inläst.")
     table = showing.balances(booked)
-    return download_xlsx(as_workbook(table.caption, [table]), f"saldon-{year}")
+    return download_xlsx(render_workbook(table.caption, [table]), f"saldon-{year}")

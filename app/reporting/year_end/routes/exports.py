@@ -166,4 +166,4 @@ def excel(year: int, name: str) -> ViewResponse:
     title = f"{TOOLS[name].title} {year}".replace(":", "")
     table = exports.as_table(title, found.parts, thousands=found.layout.thousands)
     remark = " ".join([*(text for text, _ in found.lacks), TOOLS[name].unverified])
-    return download_xlsx(figures.as_workbook(title, [replace(table, remark=remark)]), title)
+    return download_xlsx(figures.render_workbook(title, [replace(table, remark=remark)]), title)

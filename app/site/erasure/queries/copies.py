@@ -134,7 +134,7 @@ def _find_payment_cells(session: Session, record: Record, text: str) -> Iterator
         if claim.note and text.endswith(f"\n\nSkäl: {claim.note}"):
             yield Cell(claim, "note")
             # A settlement gives one reason for its claim and for what goes back to the frame.
-            changes = payments.line_changes(session, claim.initiative)
+            changes = payments.list_line_changes(session, claim.initiative)
             yield from (Cell(change, "note") for change in changes if change.note == claim.note)
 
 

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.documents.files import services as files
 from app.documents.files.domain import ERASED_TITLE
-from app.funding.applying.documents import rebuilt_context
+from app.funding.applying.documents import rebuild_submission_context
 from app.funding.reports.domain.sheet import is_prose
 from app.kernel.core import clock
 from app.kernel.database import erasure
@@ -71,7 +71,9 @@ def _redact_submission(
     content = redact_file_lists(submission.content, identity)
     erasure.overwrite(session, act, submission, content=content)
     application = queries.get_application(session, submission)
-    data = submission.file_version.data or rebuilt_context(session, application, submission)
+    data = submission.file_version.data or rebuild_submission_context(
+        session, application, submission
+    )
     _redact(session, act, submission.file_version, redact_file_lists(data, identity))
 
 

@@ -24,7 +24,7 @@ MADE_UP = "Medfinansiering av "  # the heading of a case that no register has br
 
 def _known(saving: Saving, row: ImportRow) -> str:
     """Describe an initiative with the same name and first owner and overlapping period."""
-    for one in initiatives_queries.every(saving.session):
+    for one in initiatives_queries.list_all_initiatives(saving.session):
         same = (source.key(one.name), source.key(one.application.organisation)) == (
             source.key(row["name"]),
             source.key(row["owner"]),
@@ -38,10 +38,10 @@ def _known(saving: Saving, row: ImportRow) -> str:
 def _save(saving: Saving, row: ImportRow) -> None:
     grant = initiatives.grant_of(row, clock.today())
     case_id = _case(saving, grant, row["case"])
-    made = initiative_services.move_in(
+    made = initiative_services.import_initiative(
         saving.session, actor=saving.actor, grant=grant, case_id=case_id
     )
-    reports.move_in(saving.session, made)
+    reports.mark_past_reports_imported(saving.session, made)
 
 
 def _case(saving: Saving, grant: EarlierGrant, number: str) -> int:
@@ -58,11 +58,11 @@ def _case(saving: Saving, grant: EarlierGrant, number: str) -> int:
         for n in count(0 if number else 1)
     )
     while found := register.find_case(session, free := next(numbers)):
-        taken = applications.application_of_case(session, found.id)
+        taken = applications.find_application_for_case(session, found.id)
         if (
             free == number
             and not taken
-            and not initiatives_queries.moved_in_with(session, found.id)
+            and not initiatives_queries.find_imported_application_id(session, found.id)
         ):
             return found.id
     if read := parse_foreign_number(number, grant.starts_on.year):
@@ -83,9 +83,9 @@ def _is_about(heading: str, grant: EarlierGrant) -> bool:
 
 def _take_back(session: Session, actor: Actor | None, made: Made) -> None:
     for initiative_id in made.get("initiative", ()):
-        found = initiatives_queries.initiative(session, initiative_id)
-        reports.move_out(session, found)
-        initiative_services.move_out(session, actor=actor, found=found)
+        found = initiatives_queries.get_initiative(session, initiative_id)
+        reports.delete_imported_reports(session, found)
+        initiative_services.delete_imported_initiative(session, actor=actor, initiative=found)
 
 
 KIND = Kind(

@@ -61,7 +61,9 @@ def _missing(session: Session, case: Case, row: ImportRow) -> list[ImportRow]:
         if there[same] < 0:
             missing.append(one)
     other = missing == row.of("record") and source.key(case.heading) != source.key(row["heading"])
-    if other and not initiatives.moved_in_with(session, case.id):  # whose heading was made up here
+    if other and not initiatives.find_imported_application_id(
+        session, case.id
+    ):  # whose heading was made up here
         raise DomainError(
             "moving_in.case_taken", field="number", number=case.number, heading=case.heading
         )
@@ -82,7 +84,9 @@ def _same_case(session: Session, row: ImportRow) -> Case | None:
 
 def _is_made_up(session: Session, case: Case) -> bool:
     """Say whether a case was imported with an initiative and still has its generated heading."""
-    return case.heading.startswith(MADE_UP) and bool(initiatives.moved_in_with(session, case.id))
+    return case.heading.startswith(MADE_UP) and bool(
+        initiatives.find_imported_application_id(session, case.id)
+    )
 
 
 def _known(saving: Saving, row: ImportRow) -> str:

@@ -79,7 +79,7 @@ def _erase_emails(session: Session, actor: Actor, year: int, ground: Ground) -> 
 
 def _erase_draft(session: Session, actor: Actor, draft_id: int, ground: Ground) -> Erasure:
     act = erasure.record_act(session, actor, f"utkast nr {draft_id}", ground)
-    delete_draft(session, act, applications.application_for_update(session, draft_id))
+    delete_draft(session, act, applications.get_application_for_update(session, draft_id))
     return act
 
 

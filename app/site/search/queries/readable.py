@@ -62,7 +62,7 @@ def readable(actor: Actor | None, bodies: tuple[int, ...], today: date) -> dict[
         .where(public_minutes.is_currently_published(today))
     )
     found: dict[Kind, Ids | None] = {
-        Kind.CALL: select(Call.id).where(call_queries.shown_to_all(today)),
+        Kind.CALL: select(Call.id).where(call_queries.build_public_filter(today)),
         Kind.PUBLISHED: published,
     }
     if actor is None:
@@ -81,7 +81,9 @@ def readable(actor: Actor | None, bodies: tuple[int, ...], today: date) -> dict[
     found[Kind.PARAGRAPH] = select(Paragraph.id).where(Paragraph.meeting_id.in_(read))
     found |= _agendas(actor, _meetings(READ_AGENDA, actor, bodies), read)
     found |= _earlier(actor, bodies)
-    found[Kind.APPLICATION] = select(Application.id).where(application_queries.visible(actor))
+    found[Kind.APPLICATION] = select(Application.id).where(
+        application_queries.build_visibility_filter(actor)
+    )
     found[Kind.INITIATIVE] = select(Initiative.id).where(_initiatives(actor))
     found |= _of_initiatives(actor)
     found[Kind.PER_CAPSULAM] = select(PerCapsulamDecision.id).where(_per_capsulam(actor))
@@ -217,7 +219,11 @@ def _earlier(actor: Actor, bodies: tuple[int, ...]) -> dict[Kind, Ids]:
 def _initiatives(actor: Actor) -> ColumnElement[bool]:
     if READ_INITIATIVE.allows(actor, InitiativeAccess()):  # also when one is on no owner's side
         return true()
-    return initiatives.owned_by(actor.person_id) if READ_INITIATIVE.allows(actor) else false()
+    return (
+        initiatives.build_owned_filter(actor.person_id)
+        if READ_INITIATIVE.allows(actor)
+        else false()
+    )
 
 
 def _of_initiatives(actor: Actor) -> dict[Kind, Ids]:
@@ -225,16 +231,16 @@ def _of_initiatives(actor: Actor) -> dict[Kind, Ids]:
     opens = (
         true()
         if READ_REGISTER.allows(actor)
-        else initiatives.owned_by(actor.person_id, writing=True)
+        else initiatives.build_owned_filter(actor.person_id, writing=True)
     )
     read = _initiatives(actor)
     return {
         Kind.REPORT: select(ProgressReport.id)
         .join(Initiative)
-        .where(read, or_(opens, not_(reports.marked()))),
+        .where(read, or_(opens, not_(reports.build_confidential_filter()))),
         Kind.REQUISITION: select(PaymentRequest.id)
         .join(Initiative)
-        .where(read, or_(opens, not_(payments.marked()))),
+        .where(read, or_(opens, not_(payments.build_confidential_filter()))),
     }
 
 

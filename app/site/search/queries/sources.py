@@ -17,10 +17,10 @@ from app.decisions.delegated.models import DelegatedDecision
 from app.decisions.per_capsulam.models import PerCapsulamDecision
 from app.decisions.public_minutes.models import PublishedParagraph, PublishedVersion
 from app.documents.files.models import FileVersion
-from app.funding.applications.domain.differences import shown
+from app.funding.applications.domain.differences import format_answers
 from app.funding.applications.models import Application, Call, Submission
 from app.funding.initiatives.models import Initiative
-from app.funding.ledger.queries import total_granted
+from app.funding.ledger.queries import sum_granted
 from app.funding.payments.models import PaymentRequest
 from app.funding.reports.domain.sheet import is_prose
 from app.funding.reports.models import ProgressReport, ReportVersion
@@ -230,7 +230,7 @@ def _applications(session: Session, ids: Ids) -> Iterator[Told]:
 
 
 def _answers(sent: Submission) -> Iterator[str]:
-    for section in shown(sent.form, sent.content["sections"]):
+    for section in format_answers(sent.form, sent.content["sections"]):
         if section.key != _CONTACTS:  # people's telephones are no way to find an application
             yield from (answer.words for answer in section.answers)
 
@@ -238,7 +238,7 @@ def _answers(sent: Submission) -> Iterator[str]:
 def _initiatives(session: Session, ids: Ids) -> Iterator[Told]:
     rows = select(Initiative, Case.number).join(Initiative.case).where(Initiative.id.in_(ids))
     for one, number in session.execute(rows):
-        text = _texts(*_strings(one.goals), format_kronor(total_granted(session, one)))
+        text = _texts(*_strings(one.goals), format_kronor(sum_granted(session, one)))
         yield Told(one.id, one.name, one.starts_on, number, one.owner, text)
 
 

@@ -12,7 +12,7 @@ from app.association.accounts.models import Person
 from app.association.accounts.services import PersonFacts
 from app.association.organisation import queries as organisation
 from app.config import ROOT
-from app.funding.applications.services import Colleague, let_in
+from app.funding.applications.services import Colleague, ensure_applicant_login
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from tests.factories import people
@@ -25,7 +25,9 @@ SUBSTITUTE = f"{NAME}\tErsättare\tStyrelsen\tÄlvby kommun\t"
 
 def sign_up(session, name=NAME, email=ADDRESS):
     colleague = Colleague(*name.split(), email)
-    return let_in(session, actor=None, colleague=colleague, link_of=str, self_service=True)
+    return ensure_applicant_login(
+        session, actor=None, colleague=colleague, link_of=str, self_service=True
+    )
 
 
 def list_roles(session):
@@ -121,7 +123,7 @@ def test_only_the_office_gives_a_login_to_the_address_of_a_seat(db_session, worl
 def test_the_migration_marks_those_whom_the_office_did_not_add(db_session, director, stranger):
     def add(actor, name):
         colleague = Colleague("Ny", name, f"{name}@annat.example")
-        return let_in(db_session, actor=actor, colleague=colleague, link_of=str)
+        return ensure_applicant_login(db_session, actor=actor, colleague=colleague, link_of=str)
 
     colleague = add(people.actor_for(stranger.user), "kollega")
     add(director, "inbjuden")

@@ -84,9 +84,9 @@ def check_ledger(office):
     if (charted := sum_granted_here(office.session, range(YEAR - 1, YEAR + 9))) != by_year:
         yield "I1", f"in the charts {charted}, in the ledger {by_year}"
     if initiative := office.find_initiative():
-        requests = payments.requests(office.session, initiative)
+        requests = payments.list_requests(office.session, initiative)
         paid = sum(office.requested[row.id] for row in requests if row.state is RequestState.PAID)
-        account = payments.account(office.session, initiative)
+        account = payments.get_account(office.session, initiative)
         in_ledger = ledger.total(Measure.PAID_FOR_YEAR)
         if not in_ledger == paid == account.paid:
             yield "I2", f"paid {paid}, in the ledger {in_ledger}, in the account {account.paid}"
@@ -111,13 +111,15 @@ def measure_payments(office):
     if initiative is None:
         return 0, 0
     approved = held = 0
-    for request in payments.requests(office.session, initiative):
+    for request in payments.list_requests(office.session, initiative):
         if request.state in {RequestState.APPROVED, RequestState.PAID}:
             approved += office.requested[request.id]
             is_listed = request.state is RequestState.APPROVED and request.payment.listed
             if is_listed or request.id in office.paid_while_held:
                 held += office.requested[request.id]
-    claimed = sum(claim.outstanding for claim in payments.claims(office.session, initiative))
+    claimed = sum(
+        claim.outstanding for claim in payments.list_outstanding_claims(office.session, initiative)
+    )
     return approved - claimed - sum_agreed(office), held
 
 
@@ -133,7 +135,7 @@ def _check_effect(office, case):
     if application.decision_record_id != record_id:
         yield "I3", f"rests on record {application.decision_record_id}, not on {record_id}"
     elif grant:
-        by_year = rulings.granted_by_year(office.session, [application.id])
+        by_year = rulings.sum_granted_by_year(office.session, [application.id])
         lines = Grant(by_year.get(YEAR, 0), sum(by_year.values()))
         if (lines, application.granted_ore) != (grant, grant.total):
             yield "I1", f"signed {grant}, lines {lines}, granted {application.granted_ore}"
@@ -142,7 +144,7 @@ def _check_effect(office, case):
 def _check_budget(office, case):
     paragraph, grant = find_in_effect(office.paragraphs, case) or (None, REJECTED)
     record_id = office.session.get_one(Paragraph, paragraph.id).record_id if grant.total else None
-    frame = frames.frame_of(office.session, BUDGET_YEAR)
+    frame = frames.find_frame(office.session, BUDGET_YEAR)
     if (adopted_by_id := office.find_budget().adopted_by_id) != record_id:
         yield "I3", f"the budget rests on record {adopted_by_id}, not on {record_id}"
     elif (frame.ore if frame else 0) != grant.total:
@@ -232,8 +234,8 @@ def check_documents(office):
 def _read_documents(office, case, paragraph, number):
     session, meeting = office.session, office.get_meeting(paragraph.meeting)
     by_itself = paragraph.id if paragraph.meeting.state != "attested" else None
-    decision = rulings.latest_in_effect(session, case.application_id)
-    letter = rulings.letter(session, decision.id) or letters.send_letter(
+    decision = rulings.find_decision_in_effect(session, case.application_id)
+    letter = rulings.find_letter(session, decision.id) or letters.send_letter(
         session, actor=office.actor, application_id=case.application_id
     )
     session.flush()
@@ -241,7 +243,7 @@ def _read_documents(office, case, paragraph, number):
         "minutes": minutes.find_current_version(session, meeting.id, by_itself),
         "letter": letter,
     }
-    agreement = agreements.agreement(session, case.application_id)
+    agreement = agreements.find_agreement(session, case.application_id)
     # A signed agreement is never rewritten; a later cut stands beside it.
     is_current = case.offered_for == find_in_effect(office.paragraphs, case)
     if agreement and (agreement.state is AgreementState.OFFERED or (case.is_agreed and is_current)):

@@ -26,15 +26,15 @@ from app.funding.agreements import services as agreements
 from app.funding.agreements.domain import AgreementState, SignedBy
 from app.funding.applications.domain import ApplicationEvent, ApplicationState, DecisionKind
 from app.funding.applications.models import Application
-from app.funding.applications.services import advance
+from app.funding.applications.services import advance_application
 from app.funding.initiatives import queries as initiatives
 from app.funding.payments import queries as payments
-from app.funding.payments.domain import Asked, RequestState
+from app.funding.payments.domain import RequestContent, RequestState
 from app.funding.payments.domain.account import Key
 from app.funding.payments.services import adjusting, requesting
 from app.funding.preparation.services.agenda import put_on_agenda
 from app.funding.rulings import queries as rulings
-from app.funding.rulings.domain import in_full
+from app.funding.rulings.domain import get_full_amounts
 from app.funding.rulings.services import letters
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
@@ -157,7 +157,7 @@ def is_granted(office, case):
 
 
 def has_agreement(office, case, *states):
-    agreement = agreement_queries.agreement(office.session, case.application_id)
+    agreement = agreement_queries.find_agreement(office.session, case.application_id)
     return (agreement.state if agreement else None) in states
 
 
@@ -241,10 +241,12 @@ class Office:
 
     def find_initiative(self):
         first = self.cases[0]
-        return initiatives.initiative_of(self.session, first.application_id)
+        return initiatives.find_initiative_for_application(self.session, first.application_id)
 
     def list_requests(self):
-        return payments.requests(self.session, self.find_initiative()) if self.requested else []
+        return (
+            payments.list_requests(self.session, self.find_initiative()) if self.requested else []
+        )
 
     def _at(self, meeting):
         return {"actor": self.actor, "meeting": self.get_meeting(meeting)}
@@ -265,7 +267,9 @@ class Office:
             return model.REJECTED, {"kind": DecisionKind.REJECT, "reasons": "Ramen är slut."}
         amounts = {
             cell: ore * percent // 100 if cell[0] == YEAR else ore
-            for cell, ore in in_full(rulings.lines_of(self.session, case.application_id)).items()
+            for cell, ore in get_full_amounts(
+                rulings.list_applied_lines(self.session, case.application_id)
+            ).items()
         }
         first_year = sum(ore for (year, _), ore in amounts.items() if year == YEAR)
         kind = DecisionKind.GRANT if percent == 100 else DecisionKind.GRANT_IN_PART
@@ -302,7 +306,9 @@ class Office:
     def propose(self, case, percent):
         application = self.get_application(case)
         if application.state is ApplicationState.REGISTERED:
-            advance(self.session, self.actor, application, ApplicationEvent.MAKE_READY, "beredde")
+            advance_application(
+                self.session, self.actor, application, ApplicationEvent.MAKE_READY, "beredde"
+            )
         self.revise_proposal(case, percent)
 
     @action(3, cases(lambda o, case: case.proposal and is_pending(o, case)), percent=PERCENTS)
@@ -808,9 +814,9 @@ class Office:
     @action(40, cases(_lacks_agreement))
     def offer_agreement(self, case):
         session, about = self.session, self._about(case)
-        row = agreement_queries.agreement(session, case.application_id)
+        row = agreement_queries.find_agreement(session, case.application_id)
         row = row or agreements.begin_agreement(session, **about)
-        terms = replace(agreements.terms_of(row), our_signatory="Maj Ek")
+        terms = replace(agreements.read_terms(row), our_signatory="Maj Ek")
         agreements.save_agreement(session, version=row.version_id, terms=terms, **about)
         agreements.offer_agreement(session, **about)
         case.offered_for = find_in_effect(self.paragraphs, case)
@@ -850,7 +856,9 @@ class Office:
         assert page.status_code < 500
         if change.state is ApplicationState.DRAFT:
             raise DomainError("change.not_sent")
-        advance(self.session, self.actor, change, ApplicationEvent.REGISTER, "registrerade")
+        advance_application(
+            self.session, self.actor, change, ApplicationEvent.REGISTER, "registrerade"
+        )
         self.cases.append(model.Case(change.id, change.case_id, is_change=True))
 
     def _may_request(self, case):
@@ -867,27 +875,33 @@ class Office:
     def request(self, _case, percent):
         session, owner = self.session, actor_for(self.applicant)
         ore = self._find_unrequested() * percent // 100
-        asked = Asked({Key("Medfinansiering", YEAR): ore}, "Lön", "Bankgiro", "670-6600", "Bo")
-        row = requesting.save(
-            session, actor=owner, found=self.find_initiative(), version=0, asked=asked
+        asked = RequestContent(
+            {Key("Medfinansiering", YEAR): ore}, "Lön", "Bankgiro", "670-6600", "Bo"
         )
-        requesting.send(session, actor=owner, row=row, version=row.version_id)
-        requesting.check(session, actor=self.actor, row=row, version=row.version_id)
+        row = requesting.save_request(
+            session,
+            actor=owner,
+            initiative=self.find_initiative(),
+            version=0,
+            content_entered=asked,
+        )
+        requesting.submit_request(session, actor=owner, row=row, version=row.version_id)
+        requesting.mark_request_checked(session, actor=self.actor, row=row, version=row.version_id)
         self.requested[row.id] = ore
 
     @action(40, requests(lambda row: row.state is RequestState.CHECKED))
     def approve(self, row):
         chair = actor_for(self.world.chair)
-        requesting.approve(self.session, actor=chair, row=row, version=row.version_id)
+        requesting.approve_request(self.session, actor=chair, row=row, version=row.version_id)
 
     @action(3, requests(lambda row: row.state is RequestState.CHECKED))
     def refuse(self, row):
         chair, version = actor_for(self.world.chair), row.version_id
-        requesting.refuse(self.session, actor=chair, row=row, version=version, note="Nej")
+        requesting.refuse_request(self.session, actor=chair, row=row, version=version, note="Nej")
 
     @action(30, requests(lambda r: r.state is RequestState.APPROVED and not r.payment.listed))
     def list_payments(self, _row):
-        requesting.make_list(self.session, actor=self.actor)
+        requesting.create_payment_list(self.session, actor=self.actor)
 
     @action(20, requests(lambda row: row.state is RequestState.APPROVED))
     def pay(self, row):
@@ -900,17 +914,20 @@ class Office:
     @action(2, requests(lambda row: row.state is RequestState.APPROVED))
     def stop_payment(self, row):
         arguments = {"row": row, "version": row.version_id, "note": "Fel", "confirmed": True}
-        requesting.stop(self.session, actor=self.actor, **arguments)
+        requesting.stop_payment(self.session, actor=self.actor, **arguments)
 
     @action(20, lambda o: [o] if o.paid_while_held and checks.measure_payments(o)[0] > 0 else [])
     def claim_back(self, _office):
         session, initiative = self.session, self.find_initiative()
-        entry = adjusting.Adjusting(
-            self.actor, initiative, payments.version(session, initiative), "Beslutet är ändrat"
+        entry = adjusting.Adjustment(
+            self.actor,
+            initiative,
+            payments.get_account_version(session, initiative),
+            "Beslutet är ändrat",
         )
         ore, due_on = checks.measure_payments(self)[0], clock.today() + timedelta(days=30)
         claim = adjusting.Claim(ore, due_on, "Bankgiro", "670-6600")
-        adjusting.claim_back(session, entry, claim=claim)
+        adjusting.claim_repayment(session, entry, claim=claim)
         self.paid_while_held.clear()
 
     # On the web

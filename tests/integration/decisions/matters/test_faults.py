@@ -12,9 +12,9 @@ from app.funding.agreements import services as agreements
 from app.funding.agreements.domain import SignedBy
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState, DecisionKind
 from app.funding.initiatives.models import Initiative
-from app.funding.ledger.queries import total_granted
+from app.funding.ledger.queries import sum_granted
 from app.funding.payments import queries as payments
-from app.funding.payments.domain import Asked
+from app.funding.payments.domain import RequestContent
 from app.funding.payments.services import requesting
 from app.funding.rulings import queries
 from app.kernel.core.errors import DomainError
@@ -48,7 +48,7 @@ def sign_agreement(session, world, application):
     """Return the initiative of a grant whose agreement is signed."""
     where = {"actor": cycle.office(world), "application_id": application.id}
     draft = agreements.begin_agreement(session, **where)
-    terms = replace(agreements.terms_of(draft), our_signatory="Maj Lindell")
+    terms = replace(agreements.read_terms(draft), our_signatory="Maj Lindell")
     agreements.save_agreement(session, version=draft.version_id, terms=terms, **where)
     agreements.offer_agreement(session, **where)
     signature = {"signed_on": date(2017, 3, 10), "signed_by": SignedBy.ON_PAPER}
@@ -68,14 +68,16 @@ def test_an_added_clause_stops_the_lock_until_its_amount_is_in_the_ruling(
     assert application.granted_ore == 200_000 * KR
     clock.stop("2017-03-10T12:00")
     initiative = sign_agreement(db_session, world, application)
-    assert total_granted(db_session, initiative) == 200_000 * KR
-    lines = payments.account(db_session, initiative).lines
+    assert sum_granted(db_session, initiative) == 200_000 * KR
+    lines = payments.get_account(db_session, initiative).lines
     assert [line.left for line in lines] == [50_000 * KR] * 4
-    giro = payments.payee(db_session, initiative).giros[0].split()
-    asked = Asked({lines[0].key: 70_000 * KR}, "Löner", *giro, "Gunvor Hedlund")
+    giro = payments.load_payee(db_session, initiative).giros[0].split()
+    asked = RequestContent({lines[0].key: 70_000 * KR}, "Löner", *giro, "Gunvor Hedlund")
     actor = cycle.office(world)
     with pytest.raises(DomainError, match="over_line"):
-        requesting.save(db_session, actor=actor, found=initiative, version=0, asked=asked)
+        requesting.save_request(
+            db_session, actor=actor, initiative=initiative, version=0, content_entered=asked
+        )
 
 
 def test_an_amendment_needs_its_amounts_which_are_granted_when_it_wins(application, sitting):
@@ -139,7 +141,10 @@ def test_changed_amounts_and_own_clauses_are_both_signed(db_session, application
 
     assert application.granted_ore == 500_000 * KR
     assert sitting.paragraph.clauses == (*sitting.paragraph.ruling.clauses, TO_SIGN)
-    assert tuple(queries.effect(db_session, application.id)[1].clauses) == sitting.paragraph.clauses
+    assert (
+        tuple(queries.find_decision_with_paragraph(db_session, application.id)[1].clauses)
+        == sitting.paragraph.clauses
+    )
 
 
 def test_the_signers_see_the_confirmation_which_lapses_when_the_decision_changes(
@@ -292,14 +297,14 @@ def test_the_agreement_keeps_the_signed_lines_and_conditions(db_session, world, 
     sitting.attest()
     where = {"actor": cycle.office(world), "application_id": application.id}
     draft = agreements.begin_agreement(db_session, **where)
-    signed = replace(agreements.terms_of(draft), our_signatory="Maj Lindell")
+    signed = replace(agreements.read_terms(draft), our_signatory="Maj Lindell")
     first, *others = signed.budget.costs
     renamed = replace(signed.budget, costs=(replace(first, text="Resor"), *others))
 
     def list_faults(terms):
         agreements.save_agreement(db_session, version=draft.version_id, terms=terms, **where)
         db_session.flush()
-        return {fault.code for fault in agreements.faults(db_session, application, draft)}
+        return {fault.code for fault in agreements.check_agreement(db_session, application, draft)}
 
     assert list_faults(replace(signed, budget=renamed)) == {"agreement.line"}
     assert list_faults(replace(signed, terms="Inga villkor.")) == {"agreement.condition_missing"}

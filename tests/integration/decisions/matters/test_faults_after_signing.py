@@ -77,7 +77,9 @@ def test_the_presidium_prepares_and_the_board_decides(db_session, world, as_user
     decision.attest()
 
     assert (application.granted_ore, application.decided_on) == (200_000 * KR, HELD_ON)
-    assert queries.effect(db_session, application.id)[1].body_name == "Styrelsen"
+    assert (
+        queries.find_decision_with_paragraph(db_session, application.id)[1].body_name == "Styrelsen"
+    )
     assert send_letter(db_session, world, application)["inledning"].startswith("Styrelsen har")
 
 
@@ -108,7 +110,7 @@ def test_an_item_is_not_put_back_while_another_meeting_has_the_application(
 
     assert format_error(DomainError("agenda.matter_elsewhere")) in page.words
     assert agenda_queries.find_item_about_case(db_session, **where) is None
-    assert queries.proposal(db_session, application.id).meeting_on == NEXT
+    assert queries.find_proposal(db_session, application.id).meeting_on == NEXT
 
 
 def hold_with_review(session, world, meeting, application):
@@ -179,7 +181,7 @@ def test_a_corrected_amount_reaches_grant_letter_agreement_and_public_page(
     assert plain(send_letter(db_session, world, granted)["summa"]) == "500 000 kr"
     where = {"actor": cycle.office(world), "application_id": granted.id}
     draft = agreements.begin_agreement(db_session, **where)
-    terms = replace(agreements.terms_of(draft), our_signatory="Maj Lindell")
+    terms = replace(agreements.read_terms(draft), our_signatory="Maj Lindell")
     agreements.save_agreement(db_session, version=draft.version_id, terms=terms, **where)
     agreement = agreements.offer_agreement(db_session, **where)
     assert plain(agreement.file_version.data["beviljat"]) == "500 000 kr"

@@ -66,7 +66,7 @@ def test_a_clause_that_lowers_the_frame_stops_the_lock_until_the_budget_is_chang
     sitting.attest()
 
     assert (budget.state, budget.reference) == (BudgetState.ADOPTED, sitting.paragraph.label)
-    assert frames.frame_of(db_session, 2018).ore == 4_000_000 * KR
+    assert frames.find_frame(db_session, 2018).ore == 4_000_000 * KR
 
 
 def test_a_budget_is_referred_back_by_its_ruling_and_not_by_words(db_session, on_budget):
@@ -77,7 +77,7 @@ def test_a_budget_is_referred_back_by_its_ruling_and_not_by_words(db_session, on
     sitting.save("", **REFERRAL)
     sitting.attest()
 
-    assert (budget.state, frames.frame_of(db_session, 2018)) == (BudgetState.DRAFT, None)
+    assert (budget.state, frames.find_frame(db_session, 2018)) == (BudgetState.DRAFT, None)
 
 
 def test_the_old_buttons_of_a_budget_lead_to_the_paragraph(on_budget):

@@ -340,8 +340,12 @@ def test_rule_paid_an_object_on_an_initiative_is_compared_with_what_was_paid(
     found, _ = financed(db_session, office.world)
     clock.stop("2017-09-15T12:00")
     office.actor = sign_in(client, office.world.administrator)
-    entry = adjusting.Adjusting(office.actor, found, payments.version(db_session, found), "A1")
-    adjusting.enter_earlier(db_session, entry, amounts={STAFF: 45_000}, day=date(2017, 4, 3))
+    entry = adjusting.Adjustment(
+        office.actor, found, payments.get_account_version(db_session, found), "A1"
+    )
+    adjusting.record_earlier_payment(
+        db_session, entry, amounts={STAFF: 45_000}, day=date(2017, 4, 3)
+    )
     project = f'#OBJEKT 6 1 "{found.name}"\n#OUB 0 4010 {{6 1}} 500'
 
     year = office.use(sie(OPEN + project, year=2017), "2017-08-31")

@@ -52,7 +52,7 @@ class Desk:
 
     def frames(self):
         self.session.expire_all()
-        return {one.year: one.ore // 100 for one in frame_queries.frames(self.session)}
+        return {one.year: one.ore // 100 for one in frame_queries.list_frames(self.session)}
 
     def duties(self):
         self.session.expire_all()

@@ -59,11 +59,13 @@ def found(desk, clock, sign_in):
     sign_in(desk.client, desk.world.director)
 
     def entry():
-        return adjusting.Adjusting(desk.actor, made, payments.version(desk.session, made), "")
+        return adjusting.Adjustment(
+            desk.actor, made, payments.get_account_version(desk.session, made), ""
+        )
 
     paid = {STAFF: 40_000 * KR, RENT: 10_000 * KR}
-    adjusting.enter_earlier(desk.session, entry(), amounts=paid, day=date(2017, 4, 3))
-    adjusting.release(desk.session, entry(), amounts={RENT: 5_000 * KR})
+    adjusting.record_earlier_payment(desk.session, entry(), amounts=paid, day=date(2017, 4, 3))
+    adjusting.release_to_frame(desk.session, entry(), amounts={RENT: 5_000 * KR})
     return made
 
 
@@ -95,7 +97,7 @@ def test_every_amount_is_counted_once_and_opens_the_rows_that_it_is_the_sum_of(d
     assert cells(page, "Lokalhyra") == ["12 000", "–", "–", "–", "5 000", "12 000", "7 000"]
     assert cells(page, "Summa insatser")[0::6] == ["300 000", "200 000"]
     assert cells(page, "Resultat")[4] == "48 000"
-    assert frame_queries.frame_facts(desk.session).decided[2017] == 95_000 * KR
+    assert frame_queries.load_frame_facts(desk.session).decided[2017] == 95_000 * KR
     opened = {}
     for link in page.tree.iterfind(".//td//a"):
         path, _, column = link.get("href").partition("#")

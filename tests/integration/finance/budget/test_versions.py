@@ -8,7 +8,7 @@ from app.association.register import services as register
 from app.finance.budget import queries
 from app.finance.budget.domain.plan import BudgetItem
 from app.finance.budget.services import adopting
-from app.funding.ledger.domain.activities import project
+from app.funding.ledger.domain.activities import build_project_activity
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from tests.factories import board, decisions, earlier_release
@@ -155,7 +155,11 @@ def test_a_table_from_excel_fills_known_rows_and_asks_where_the_others_belong(de
     assert desk.plan().amounts == {
         BudgetItem("state"): (4_000_000_00, 4_100_000_00, 0),
         BudgetItem("rent"): (75_000_00, 0, 0),
-        BudgetItem("structural", "Växtplats", project("Växtplats", 1)): (300_000_00, 1_000_00, 0),
+        BudgetItem("structural", "Växtplats", build_project_activity("Växtplats", 1)): (
+            300_000_00,
+            1_000_00,
+            0,
+        ),
     }
     new = {"new-0-0": "1", "new-0-line": "individual"}
     assert "vad den nya raden heter" in desk.fill(WRITE, new).words

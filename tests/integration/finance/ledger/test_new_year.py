@@ -18,9 +18,9 @@ from app.finance.ledger.queries import list_accruals, read_ledger
 from app.finance.statements import queries as statements
 from app.finance.statements.domain import PaperKind
 from app.funding.ledger.domain import Measure
-from app.funding.ledger.queries import activity_of
+from app.funding.ledger.queries import build_initiative_activity
 from app.funding.payments import queries as payments
-from app.funding.payments.domain import Asked
+from app.funding.payments.domain import RequestContent
 from app.funding.payments.domain.account import Key
 from app.funding.payments.services import adjusting, requesting
 from app.kernel.core import clock
@@ -66,10 +66,16 @@ class NewYear(Story):
         owner = self.sign_in(self.owner, self.user)
         clerk = self.sign_in(self.office, self.world.administrator)
         director = self.sign_in(self.office, self.world.director)
-        giro = payments.payee(session, initiative).giros[0].split()
-        asked = Asked(self.in_ore(kronor), "Löner", *giro, "Gunvor Hedlund")
-        row = requesting.save(session, actor=owner, found=initiative, version=0, asked=asked)
-        steps = (requesting.send, owner), (requesting.check, clerk), (requesting.approve, director)
+        giro = payments.load_payee(session, initiative).giros[0].split()
+        asked = RequestContent(self.in_ore(kronor), "Löner", *giro, "Gunvor Hedlund")
+        row = requesting.save_request(
+            session, actor=owner, initiative=initiative, version=0, content_entered=asked
+        )
+        steps = (
+            (requesting.submit_request, owner),
+            (requesting.mark_request_checked, clerk),
+            (requesting.approve_request, director),
+        )
         for step, actor in steps:
             step(session, actor=actor, row=row, version=row.version_id)
             session.commit()
@@ -81,8 +87,8 @@ class NewYear(Story):
         return {key: amount * KR for key, amount in kronor.items()}
 
     def adjust(self, act, kronor, **more):
-        version = payments.version(self.session, self.initiative)
-        entry = adjusting.Adjusting(self.actor, self.initiative, version, "Enligt samtal")
+        version = payments.get_account_version(self.session, self.initiative)
+        entry = adjusting.Adjustment(self.actor, self.initiative, version, "Enligt samtal")
         act(self.session, entry, amounts=self.in_ore(kronor), **more)
 
     def report(self, kronor, *, accept=True):
@@ -100,7 +106,10 @@ class NewYear(Story):
 
     def amounts(self, year, as_of=None):
         """Return each measure in thousands of kronor."""
-        ledger, activity = read_ledger(self.session, year, as_of), activity_of(self.initiative)
+        ledger, activity = (
+            read_ledger(self.session, year, as_of),
+            build_initiative_activity(self.initiative),
+        )
         ore = (ledger.amount(measure, year, activity) for measure in Measure)
         return tuple(None if value is None else value / KR / 1000 for value in ore)
 
@@ -146,8 +155,8 @@ def test_every_place_shows_the_ledger_across_new_year(db_session, clock, new_cli
     story.check_places(2017, 2018)
 
     story.on("2018-01-25")
-    story.adjust(adjusting.enter_repayment, {THIS: 5_000}, day=date(2018, 1, 25), to_frame=True)
-    story.adjust(adjusting.release, {THIS: 20_000})
+    story.adjust(adjusting.record_repayment, {THIS: 5_000}, day=date(2018, 1, 25), to_frame=True)
+    story.adjust(adjusting.release_to_frame, {THIS: 20_000})
     story.book(125_000)
     assert story.amounts(2017) == (150, 150, 25, 125, 100, 125, 125, 125)
     assert story.list_differences() == []

@@ -13,12 +13,12 @@ from app.association.organisation.queries import get_charter
 from app.association.organisation.services import change_settings
 from app.funding.agreements import queries
 from app.funding.agreements import services as agreement_services
-from app.funding.agreements.documents import agreement_context
+from app.funding.agreements.documents import build_agreement_context
 from app.funding.agreements.domain import AgreementState
-from app.funding.agreements.services import terms_of, usual_terms
+from app.funding.agreements.services import build_default_terms, read_terms
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.initiatives.models import Initiative
-from app.funding.ledger.queries import total_granted
+from app.funding.ledger.queries import sum_granted
 from app.funding.rulings.services import letters
 from tests.factories import board, decisions, earlier_release
 from tests.factories.meetings import PDF
@@ -79,7 +79,7 @@ def test_rule_agr_the_agreement_from_draft_to_initiative(
     clock.stop("2017-02-28T12:00")
     sign_in(office, world.director)
     address = _agreed(office, application)
-    row = queries.agreement(db_session, application.id)
+    row = queries.find_agreement(db_session, application.id)
     page = office.get(address).text
     assert "Skriv vem som undertecknar för förbundet." in page
     assert "Skicka för underskrift" not in page
@@ -112,13 +112,13 @@ def test_rule_agr_the_agreement_from_draft_to_initiative(
     db_session.expire_all()
     assert (row.state, application.state) == (AgreementState.SIGNED, ApplicationState.CLOSED)
     (made,) = db_session.scalars(select(Initiative)).all()
-    assert (made.agreement_id, total_granted(db_session, made)) == (row.id, 60_000_000)
+    assert (made.agreement_id, sum_granted(db_session, made)) == (row.id, 60_000_000)
     assert "De undertecknade sidorna" in office.get(address).text
     assert office.get(f"{address}/undertecknad").data == PDF
     assert office.get(f"{address}/word").data[:2] == b"PK"
     assert office.get(signing).status_code == 303
     assert f'href="/insatser/{made.id}"' in office.get(address).text
-    assert usual_terms(db_session, application).our_signatory == "Maj"  # the next begins so
+    assert build_default_terms(db_session, application).our_signatory == "Maj"  # the next begins so
 
 
 def _signed(day: str) -> dict[str, object]:
@@ -134,11 +134,11 @@ def test_the_agreement_gives_the_yearly_amounts_once_when_the_budget_shows_them(
 ):
     board.decided(db_session, world, application=application)
     _agreed(office, application)
-    terms = agreement_services.terms_of(queries.agreement(db_session, application.id))
-    granted = agreement_services.granted(db_session, application)
+    terms = agreement_services.read_terms(queries.find_agreement(db_session, application.id))
+    granted = agreement_services.sum_granted_by_year(db_session, application)
 
-    same = agreement_context(db_session, application, terms, granted, {})
-    other = agreement_context(db_session, application, terms, granted | {2017: 100}, {})
+    same = build_agreement_context(db_session, application, terms, granted, {})
+    other = build_agreement_context(db_session, application, terms, granted | {2017: 100}, {})
 
     assert (same["budgeten_visar_aren"], other["budgeten_visar_aren"]) == (True, False)
 
@@ -161,7 +161,7 @@ def test_an_agreement_that_does_not_add_up_is_saved_but_not_offered(
 ):
     board.decided(db_session, world, application=application)
     address = _agreed(office, application)
-    row = queries.agreement(db_session, application.id)
+    row = queries.find_agreement(db_session, application.id)
     office.post(address, data=_values(row, **{"costs-0-ore_2017": "100000"}))
     page = office.get(address).text
     assert "Budgeten för 2017 är 100\xa0000\xa0kr men 150\xa0000\xa0kr är beviljat." in page
@@ -175,7 +175,7 @@ def test_rows_are_added_to_the_agreement_without_losing_what_is_typed(
 ):
     board.decided(db_session, world, application=application)
     address = _agreed(office, application)
-    row = queries.agreement(db_session, application.id)
+    row = queries.find_agreement(db_session, application.id)
     page = office.post(address, data=_values(row, do="add:costs", terms="Nya villkor")).text
     assert 'name="costs-1-text"' in page
     assert "Nya villkor" in page
@@ -188,7 +188,7 @@ def test_an_offered_agreement_can_be_taken_back_and_given_up(
 ):
     board.decided(db_session, world, application=application)
     address = _agreed(office, application)
-    row = queries.agreement(db_session, application.id)
+    row = queries.find_agreement(db_session, application.id)
     office.post(address, data=_values(row))
     assert "får ett e-postmeddelande" not in office.get(f"{address}/lat-falla").words
     for act, state in (
@@ -215,7 +215,7 @@ def test_an_offered_agreement_can_be_taken_back_and_given_up(
         "Överenskommelsen om insatsen Vägen vidare är återkallad",
     ]
     _agreed(office, application)
-    assert queries.agreement(db_session, application.id).number == 2
+    assert queries.find_agreement(db_session, application.id).number == 2
 
 
 def test_the_later_of_two_who_save_keeps_the_others_rows_and_sees_those_that_both_changed(
@@ -227,7 +227,7 @@ def test_the_later_of_two_who_save_keeps_the_others_rows_and_sees_those_that_bot
     form = office.get(address).form()
     office.post(address, data=form | {"payments-0-ore": "4 000"})
     assert office.post(address, data=form | {"terms": "Andra villkor"}).status_code == 303
-    terms = terms_of(queries.agreement(db_session, application.id))
+    terms = read_terms(queries.find_agreement(db_session, application.id))
     assert (terms.terms, terms.payments[0].ore) == ("Andra villkor", 4_000_00)
     page = office.post(address, data=form | {"terms": "Tredje", "payments-0-ore": "5 000"})
     assert page.status_code == 409
@@ -255,11 +255,11 @@ def test_a_draft_falls_without_a_letter_and_what_is_signed_does_not_fall(
     address = _agreed(office, application)
     before = len(outbox())
     office.post(f"{address}/lat-falla")
-    assert queries.agreement(db_session, application.id) is None
+    assert queries.find_agreement(db_session, application.id) is None
     assert len(outbox()) == before
 
     _agreed(office, application)
-    row = queries.agreement(db_session, application.id)
+    row = queries.find_agreement(db_session, application.id)
     office.post(address, data=_values(row))
     office.post(f"{address}/steg", data={"do": "offer"})
     office.post(f"{address}/underskrift", data=_signed("2017-02-27"))
@@ -283,7 +283,7 @@ def test_the_agreement_has_the_rulings_conditions_and_shows_the_whole_decision(
 
     page = office.get(_agreed(office, application)).words
 
-    row = queries.agreement(db_session, application.id)
+    row = queries.find_agreement(db_session, application.id)
     assert row.terms.startswith("Styrelsens villkor:\n- En utvärdering görs\n\n")
     assert all(clause in page for clause in clauses)
 
@@ -294,7 +294,7 @@ def test_the_agreement_is_called_sent_only_with_a_mail_server(
 ):
     board.decided(db_session, world, application=application)
     url = _agreed(office, application)
-    office.post(url, data=_values(queries.agreement(db_session, application.id)))
+    office.post(url, data=_values(queries.find_agreement(db_session, application.id)))
     settings = replace(app.extensions["settings"], smtp_host=smtp_host)
     monkeypatch.setitem(app.extensions, "settings", settings)  # mail is only queued here
 
@@ -311,4 +311,6 @@ def test_reasons_that_begin_with_a_minus_are_no_list_in_the_letter(db_session, w
     reasons = "- 120 000 kr i underskott"
     board.decided(db_session, world, DecisionKind.REJECT, application=application, reasons=reasons)
 
-    assert letters.letter(db_session, application)[1]["skal"] == [{"stycke": reasons}]
+    assert letters.get_decision_and_letter(db_session, application)[1]["skal"] == [
+        {"stycke": reasons}
+    ]

@@ -34,7 +34,7 @@ _made = kept(create_application)
 
 @kept
 def _asked(session, **given):
-    return completions.request(session, **given)
+    return completions.request_completion(session, **given)
 
 
 @pytest.fixture
@@ -83,7 +83,7 @@ def change(db_session):
     """``change(application, key, **values)`` overwrites answers in one form section."""
 
     def one(application, key="target_group", **values):
-        row = queries.section_row(db_session, application.id, key)
+        row = queries.find_section_row(db_session, application.id, key)
         row.content = {**row.content, **values}
         db_session.flush()
 
@@ -95,7 +95,9 @@ def answer(db_session, applicant_actor):
     """``answer(application)`` sends the completion."""
 
     def one(application):
-        return completions.answer(db_session, actor=applicant_actor, application_id=application.id)
+        return completions.submit_completion(
+            db_session, actor=applicant_actor, application_id=application.id
+        )
 
     return one
 

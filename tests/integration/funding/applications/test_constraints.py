@@ -60,7 +60,7 @@ def test_a_submission_is_never_changed(db_session, decided):
 def asked(db_session):
     world = create_world(db_session, logins=False)
     found = create_application(db_session, state=ApplicationState.SUBMITTED)
-    return completions.request(
+    return completions.request_completion(
         db_session,
         actor=world.actor(world.administrator, Role.ADMINISTRATOR),
         application_id=found.id,

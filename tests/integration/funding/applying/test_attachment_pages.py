@@ -8,7 +8,7 @@ import pytest
 
 from app.funding.applications.domain import ApplicationState, WriterPart
 from app.funding.applications.models import Collaborator
-from app.funding.applications.queries import attached_files
+from app.funding.applications.queries import list_attachments
 from app.funding.applying.services import drafts
 from app.kernel.core import clock
 from app.kernel.core.actor import Role
@@ -132,4 +132,4 @@ def test_attachments_of_what_has_been_sent_stay(client, db_session, writer, draf
 def test_text_in_the_place_of_a_file_is_refused(client, db_session, draft):
     answer = client.post(f"/ansokningar/{draft.id}/bilagor", data={"file": "budget.pdf"})
 
-    assert (answer.status_code, list(attached_files(db_session, draft.id))) == (422, [])
+    assert (answer.status_code, list(list_attachments(db_session, draft.id))) == (422, [])

@@ -9,7 +9,7 @@ import pytest
 
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import ApplicationFile
-from app.funding.applications.queries import attached_files
+from app.funding.applications.queries import list_attachments
 from app.funding.applying import queries
 from app.funding.applying.services import collaborators, drafts
 from app.funding.applying.services.drafts import MAX_FILES
@@ -63,7 +63,7 @@ def test_a_file_becomes_an_attachment_with_its_name_or_a_title(db_session, fatim
     titled = add(db_session, fatima, draft, title="Styrelsens intyg")
     db_session.flush()
 
-    assert [one.title for one in attached_files(db_session, draft.id)] == [
+    assert [one.title for one in list_attachments(db_session, draft.id)] == [
         "intyg 2016",
         "Styrelsens intyg",
     ]
@@ -88,7 +88,7 @@ def test_a_file_of_the_wrong_kind_or_with_macros_is_refused(
         add(db_session, fatima, draft, filename, content)
 
     assert (refused.value.code, refused.value.field) == (code, "file")
-    assert attached_files(db_session, draft.id) == []
+    assert list_attachments(db_session, draft.id) == []
 
 
 def test_there_is_a_last_attachment(db_session, fatima, draft):
@@ -106,7 +106,7 @@ def test_a_file_that_is_taken_off_keeps_its_row(db_session, fatima, draft):
 
     drafts.remove_file(db_session, actor=fatima, application_id=draft.id, file_id=made.id)
 
-    assert attached_files(db_session, draft.id) == []
+    assert list_attachments(db_session, draft.id) == []
     assert db_session.get(ApplicationFile, made.id).removed_at is not None
     with pytest.raises(NotFound):
         drafts.remove_file(db_session, actor=fatima, application_id=draft.id, file_id=made.id)
@@ -118,7 +118,7 @@ def test_a_file_of_another_application_does_not_exist(db_session, fatima, draft)
     db_session.flush()
 
     with pytest.raises(NotFound):
-        queries.attachment(db_session, draft.id, made.id)
+        queries.get_attachment(db_session, draft.id, made.id)
 
 
 def test_attachments_are_closed_once_the_application_is_sent(db_session, fatima):
@@ -140,14 +140,16 @@ def test_a_remark_waits_on_its_part_until_it_is_settled(db_session, fatima, draf
     comment(db_session, fatima, draft, key="files", text="Vilket intyg?")
     db_session.flush()
 
-    assert [one.text for one in queries.comments(db_session, draft.id, "need")] == ["Räcker det?"]
-    assert queries.unsettled_comments(db_session, draft.id) == {"files": 1, "need": 1}
+    assert [one.text for one in queries.list_comments(db_session, draft.id, "need")] == [
+        "Räcker det?"
+    ]
+    assert queries.count_unsettled_comments(db_session, draft.id) == {"files": 1, "need": 1}
 
     for _ in range(2):
         collaborators.settle_comment(
             db_session, actor=fatima, application_id=draft.id, comment_id=made.id
         )
-    assert queries.unsettled_comments(db_session, draft.id) == {"files": 1}
+    assert queries.count_unsettled_comments(db_session, draft.id) == {"files": 1}
     sentences = [one.sentence for one in audit_log.list_entries(db_session, draft)]
     assert sentences.count("markerade en kommentar från Fatima Hadad som klar") == 1
 

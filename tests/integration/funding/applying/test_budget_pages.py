@@ -36,7 +36,7 @@ def post(client, address):
 
 
 def kept(session, draft):
-    row = queries.section_row(session, draft.id, "budget")
+    row = queries.find_section_row(session, draft.id, "budget")
     return row.content if row else None
 
 
@@ -62,7 +62,7 @@ def test_an_empty_budget_begins_with_the_years_of_the_initiative(client, db_sess
 
 
 def _actor(session, draft):
-    person = queries.collaborators(session, draft.id)[0].person
+    person = queries.list_collaborators(session, draft.id)[0].person
     return Actor(user_id=1, person_id=person.id, name=person.name)
 
 

@@ -23,7 +23,7 @@ def test_a_new_contact_takes_over_and_everybody_is_told(
     }
     assert office.post(f"{page}/byt-kontakt", data=form).status_code == 303
 
-    (only,) = queries.collaborators(db_session, made.id)
+    (only,) = queries.list_collaborators(db_session, made.id)
     assert (only.person.name, only.part) == ("Nils Nyström", WriterPart.SUBMIT)
     told = {letter.recipient: letter.heading for letter in outbox()}
     assert told["fatima@medlefors.example"] == "Ansökan har fått en ny kontakt"
@@ -58,5 +58,5 @@ def test_a_contact_can_come_without_anybody_leaving(db_session, office, fatima):
 
     office.post(f"/ansokningar/{made.id}/byt-kontakt", data=nils | {"leaving": "0"})
 
-    people = queries.collaborators(db_session, made.id)
+    people = queries.list_collaborators(db_session, made.id)
     assert [one.person.name for one in people] == [fatima.name, "Nils Nyström"]

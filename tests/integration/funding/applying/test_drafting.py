@@ -17,9 +17,9 @@ from app.funding.applications.domain import (
     ApplicationState,
     WriterPart,
 )
-from app.funding.applications.domain.merging import fingerprints
+from app.funding.applications.domain.merging import compute_fingerprints
 from app.funding.applications.domain.refusals import AnswersRefused
-from app.funding.applications.domain.tailoring import FILES, TailoredForm, sections
+from app.funding.applications.domain.tailoring import FILES, TailoredForm, list_sections
 from app.funding.applications.models import (
     ApplicationPlace,
     ApplicationSection,
@@ -28,8 +28,8 @@ from app.funding.applications.models import (
     CompletionPoint,
     CompletionRequest,
 )
-from app.funding.applications.services import explain
-from app.funding.applying.domain.completions import titles
+from app.funding.applications.services import approve_false_positives
+from app.funding.applying.domain.completions import map_section_titles
 from app.funding.applying.services import collaborators, drafts
 from app.kernel.core import clock as now_clock
 from app.kernel.core.actor import Actor
@@ -70,7 +70,7 @@ def save(session, actor, application, key, content, version=0, seen=None):
 
 
 def test_who_begins_a_draft_may_write_and_submit_it(db_session, fatima, draft):
-    (one,) = queries.collaborators(db_session, draft.id)
+    (one,) = queries.list_collaborators(db_session, draft.id)
 
     assert (one.person_id, one.part) == (fatima.person_id, WriterPart.SUBMIT)
     assert (draft.state, draft.kind) == (ApplicationState.DRAFT, ApplicationKind.NEW)
@@ -81,13 +81,13 @@ def test_on_paper_nobody_on_the_applicants_side_writes(db_session, fatima):
     made = drafts.create_draft(db_session, actor=fatima, on_paper=True)
 
     assert made.on_paper
-    assert queries.collaborators(db_session, made.id) == []
+    assert queries.list_collaborators(db_session, made.id) == []
 
 
 def test_the_office_can_begin_a_draft_for_somebody_else(db_session, fatima, arvid):
     made = drafts.create_draft(db_session, actor=fatima, collaborator_id=arvid.person_id)
 
-    assert list(queries.access(db_session, made).parts) == [arvid.person_id]
+    assert list(queries.load_access(db_session, made).parts) == [arvid.person_id]
 
 
 def test_the_whole_of_vagen_vidare_is_kept_and_its_head_written(db_session, fatima, draft):
@@ -95,7 +95,7 @@ def test_the_whole_of_vagen_vidare_is_kept_and_its_head_written(db_session, fati
         save(db_session, fatima, draft, key, content)
     db_session.flush()
 
-    assert queries.answers(db_session, draft.id) == VAGEN_VIDARE
+    assert queries.get_answers(db_session, draft.id) == VAGEN_VIDARE
     assert (draft.name, draft.organisation) == ("Vägen vidare", "Medlefors folkhögskola")
     assert draft.organisation_number == "894701-8480"
     assert (draft.kind, draft.direction) == (ApplicationKind.ESF, "individual")
@@ -113,7 +113,7 @@ def test_the_head_follows_when_answers_are_taken_away(db_session, fatima, draft)
     first = save(db_session, fatima, draft, "initiative", VAGEN_VIDARE["initiative"])
     save(db_session, fatima, draft, "budget", VAGEN_VIDARE["budget"])
     save(db_session, fatima, draft, "initiative", {}, version=first.version_id)
-    row = queries.section_row(db_session, draft.id, "budget")
+    row = queries.find_section_row(db_session, draft.id, "budget")
     save(db_session, fatima, draft, "budget", {"applied": {"2018": 500}}, row.version_id)
 
     assert (draft.name, draft.direction, draft.starts_on) == ("", None, None)
@@ -128,7 +128,7 @@ def test_bad_answers_are_refused_whole(db_session, fatima, draft):
         save(db_session, fatima, draft, "organisation", {"name": "Medlefors", "bankgiro": "1"})
 
     assert [fault.path for fault in refused.value.faults] == [("bankgiro",)]
-    assert queries.section_row(db_session, draft.id, "organisation") is None
+    assert queries.find_section_row(db_session, draft.id, "organisation") is None
 
 
 def test_rule_f4_a_personnummer_is_refused_by_the_service(db_session, fatima, draft):
@@ -181,7 +181,7 @@ def test_two_who_wrote_in_the_same_field_are_both_shown(db_session, fatima, arvi
 
 def test_two_who_wrote_in_different_fields_need_not_choose(db_session, fatima, arvid, draft):
     first = save(db_session, fatima, draft, "need", {"need": "Stöd", "analysis": "Delat"})
-    version, seen = first.version_id, fingerprints(first.content)
+    version, seen = first.version_id, compute_fingerprints(first.content)
     save(db_session, arvid, draft, "need", {"need": "Mer stöd", "analysis": "Delat"}, version)
 
     mine = {"need": "Stöd", "analysis": "Mycket delat", "background": "Länge"}
@@ -197,7 +197,7 @@ def test_two_who_wrote_in_different_fields_need_not_choose(db_session, fatima, a
 def test_days_of_two_writers_that_do_not_fit_together_are_refused(db_session, fatima, arvid, draft):
     days = {"starts_on": "2017-04-01", "ends_on": "2018-12-31"}
     first = save(db_session, fatima, draft, "initiative", days)
-    version, seen = first.version_id, fingerprints(first.content)
+    version, seen = first.version_id, compute_fingerprints(first.content)
     save(db_session, arvid, draft, "initiative", days | {"starts_on": "2018-06-01"}, version)
 
     with pytest.raises(AnswersRefused):
@@ -208,7 +208,7 @@ def test_days_of_two_writers_that_do_not_fit_together_are_refused(db_session, fa
 
 def test_an_answer_that_somebody_else_took_away_stays_away(db_session, fatima, arvid, draft):
     first = save(db_session, fatima, draft, "need", {"need": "Stöd", "analysis": "Delat"})
-    version, seen = first.version_id, fingerprints(first.content)
+    version, seen = first.version_id, compute_fingerprints(first.content)
     save(db_session, arvid, draft, "need", {"need": "Stöd"}, version)
 
     mine = {"need": "Stöd", "analysis": "Delat", "background": "Länge"}
@@ -220,7 +220,7 @@ def test_an_answer_that_somebody_else_took_away_stays_away(db_session, fatima, a
 def test_a_list_that_both_changed_is_shown_whole(db_session, fatima, arvid, draft):
     goals = VAGEN_VIDARE["goals"]["goals"]
     first = save(db_session, fatima, draft, "goals", {"goals": goals})
-    version, seen = first.version_id, fingerprints(first.content)
+    version, seen = first.version_id, compute_fingerprints(first.content)
     theirs = [{**goals[0], "target": "50 procent"}]
     save(db_session, arvid, draft, "goals", {"goals": theirs}, version)
 
@@ -236,7 +236,7 @@ def test_a_list_that_both_changed_is_shown_whole(db_session, fatima, arvid, draf
 
 def test_a_budget_that_both_changed_is_shown_whole(db_session, fatima, arvid, draft):
     first = save(db_session, fatima, draft, "budget", VAGEN_VIDARE["budget"])
-    version, seen = first.version_id, fingerprints(first.content)
+    version, seen = first.version_id, compute_fingerprints(first.content)
     theirs = {**VAGEN_VIDARE["budget"], "applied": {"2017": 100}}
     save(db_session, arvid, draft, "budget", theirs, version)
 
@@ -252,7 +252,7 @@ def test_a_budget_that_both_changed_is_shown_whole(db_session, fatima, arvid, dr
 
 def test_a_budget_that_only_one_changed_needs_no_question(db_session, fatima, arvid, draft):
     first = save(db_session, fatima, draft, "budget", VAGEN_VIDARE["budget"])
-    version, seen = first.version_id, fingerprints(first.content)
+    version, seen = first.version_id, compute_fingerprints(first.content)
     theirs = {**VAGEN_VIDARE["budget"], "applied": {"2017": 100}}
     row = save(db_session, arvid, draft, "budget", theirs, version)
 
@@ -260,7 +260,9 @@ def test_a_budget_that_only_one_changed_needs_no_question(db_session, fatima, ar
     assert kept.content["applied"] == {"2017": 100}
 
     mine = {**VAGEN_VIDARE["budget"], "applied": {"2017": 300}}
-    again = save(db_session, fatima, draft, "budget", mine, version, fingerprints(row.content))
+    again = save(
+        db_session, fatima, draft, "budget", mine, version, compute_fingerprints(row.content)
+    )
     assert again.content["applied"] == {"2017": 300}
     assert save(db_session, fatima, draft, "budget", mine, version).content == again.content
 
@@ -286,11 +288,18 @@ def ask(session, application, *keys):
 
 
 def writable(session, application):
-    return set(filter(queries.access(session, application).opens, titles(application.form)))
+    return set(
+        filter(
+            queries.load_access(session, application).can_edit_page,
+            map_section_titles(application.form),
+        )
+    )
 
 
 def test_every_part_of_a_draft_can_be_written(db_session, draft):
-    assert writable(db_session, draft) == {page.key for page in sections(TailoredForm(1))} | {FILES}
+    assert writable(db_session, draft) == {page.key for page in list_sections(TailoredForm(1))} | {
+        FILES
+    }
 
 
 @pytest.mark.parametrize("state", [s for s in ApplicationState if s is not ApplicationState.DRAFT])
@@ -308,7 +317,7 @@ def test_only_what_is_asked_for_can_be_completed(db_session, fatima):
     ask(db_session, application, "need", "risks")
 
     assert writable(db_session, application) == {"need", "risks"}
-    asked = queries.open_request(db_session, application.id)
+    asked = queries.find_open_completion_request(db_session, application.id)
     assert {point.key: point.text for point in asked.points} == {
         "need": "Beskriv mer.",
         "risks": "Beskriv mer.",
@@ -328,7 +337,7 @@ def test_an_extension_or_a_change_inherits_everything_but_money(db_session, fati
 
     made = drafts.create_draft(db_session, actor=fatima, kind=kind, extends_id=earlier.id)
 
-    answers = queries.answers(db_session, made.id)
+    answers = queries.get_answers(db_session, made.id)
     assert (made.extends_id, made.kind, made.name) == (earlier.id, kind, "Vägen vidare")
     assert answers["initiative"]["kind"] == kind
     assert answers["goals"] == full_answers()["goals"]
@@ -340,7 +349,7 @@ def test_an_extension_or_a_change_inherits_everything_but_money(db_session, fati
     assert (made.starts_on, made.ends_on) == (
         extended if kind is ApplicationKind.EXTENSION else same
     )
-    assert queries.answers(db_session, earlier.id)["initiative"]["kind"] == "esf"
+    assert queries.get_answers(db_session, earlier.id)["initiative"]["kind"] == "esf"
 
 
 @pytest.mark.parametrize("outcome", [ApplicationOutcome.REJECTED, None])
@@ -366,7 +375,7 @@ def test_answers_are_stored_once_for_each_page(db_session, fatima, draft):
     save(db_session, fatima, draft, "need", {"need": "a"})
 
     assert len(db_session.scalars(select(ApplicationSection)).all()) == 1
-    assert set(queries.section_rows(db_session, draft.id)) == {"need"}
+    assert set(queries.map_section_rows_by_key(db_session, draft.id)) == {"need"}
     assert len(db_session.scalars(select(Collaborator)).all()) == 1
 
 
@@ -394,7 +403,7 @@ def test_the_database_refuses_what_goes_around_the_services(db_session, fatima, 
 def test_what_a_number_is_may_not_itself_be_a_personnummer(db_session, fatima):
     said = {"place": "application:1", "where": "texten", "texts": {}}
     with pytest.raises(DomainError, match=r"release\.holds_number"):
-        explain(db_session, actor=fatima, **said, reason="Det är 19121212-1212")
+        approve_false_positives(db_session, actor=fatima, **said, reason="Det är 19121212-1212")
 
 
 def test_only_what_the_last_application_answered_is_taken_over(db_session, fatima):
@@ -407,4 +416,4 @@ def test_only_what_the_last_application_answered_is_taken_over(db_session, fatim
 
     made = drafts.create_draft(db_session, actor=fatima, as_last_time=True)
 
-    assert queries.answers(db_session, made.id) == {"organisation": {"name": "Medlefors"}}
+    assert queries.get_answers(db_session, made.id) == {"organisation": {"name": "Medlefors"}}

@@ -70,7 +70,7 @@ def test_a_newcomer_exists_only_after_accepting(db_session, application, invite,
     assert answer.location == f"/ansokningar/{application.id}"
     assert arvid.get(f"/ansokningar/{application.id}").status_code == 200
     assert count_rows(db_session) == [count + 1 for count in before]
-    joined = queries.collaborators(db_session, application.id)[-1]
+    joined = queries.list_collaborators(db_session, application.id)[-1]
     assert (joined.person.name, joined.part) == ("Arvid Tornberg", WriterPart.COMMENT)
     assert joined.person.self_registered
     assert arvid.get(link).location == f"/ansokningar/{application.id}"
@@ -85,16 +85,19 @@ def test_the_chair_accepts_with_her_own_login_and_can_leave(
     assert world.chair.person.name not in client.get(page).words
     for other in (new_client(), client):
         assert other.post(link, data=NEW_LOGIN).status_code == 422
-    assert queries.writers(db_session, application.id) == {fatima.id}
+    assert queries.get_collaborator_ids(db_session, application.id) == {fatima.id}
     assert accounts.get_user(db_session, world.chair.id).password_hash == password_hash
 
     chair = as_user(world.chair)
     assert chair.post(link).status_code == 303
-    assert queries.writers(db_session, application.id) == {fatima.id, world.chair.person_id}
+    assert queries.get_collaborator_ids(db_session, application.id) == {
+        fatima.id,
+        world.chair.person_id,
+    }
     assert chair.post(f"{page}/{fatima.id}/ta-bort").status_code == 404
     assert f"{page}/{world.chair.person_id}/ta-bort" in chair.get(page).text
     assert chair.post(f"{page}/{world.chair.person_id}/ta-bort").status_code == 303
-    assert queries.writers(db_session, application.id) == {fatima.id}
+    assert queries.get_collaborator_ids(db_session, application.id) == {fatima.id}
 
 
 def test_the_office_and_closed_logins_get_nothing_and_the_inviter_cannot_tell(
@@ -147,7 +150,7 @@ def test_the_email_holds_nothing_that_a_stranger_typed_and_is_deleted(
     assert "reklam" not in message.heading + message.body
 
     clock.move(days=31)
-    invitations.delete_old(db_session)
+    invitations.delete_old_invitations(db_session)
     assert (outbox(), db_session.scalars(select(ColleagueInvitation)).all()) == ([], [])
 
 

@@ -9,7 +9,7 @@ import pytest
 from app.devtools.seed_applications import SeedInitiative, answers_for
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState
-from app.funding.applications.domain.budget import budget_of
+from app.funding.applications.domain.budget import read_budget
 from app.funding.applications.models import AppliedYear
 from app.funding.applying.services import drafts, submissions
 from app.kernel.core.actor import Role
@@ -40,7 +40,7 @@ def test_a_reported_initiative_is_applied_for_and_read_back_whole(
             version=0,
             content=content,
         )
-    sent = submissions.submit(
+    sent = submissions.submit_application(
         db_session,
         actor=office,
         application_id=made.id,
@@ -52,7 +52,7 @@ def test_a_reported_initiative_is_applied_for_and_read_back_whole(
     assert made.state is ApplicationState.SUBMITTED
     assert (made.name, made.organisation) == (seed.name, seed.owner)
     assert made.applied_ore == seed.ore
-    assert queries.answers(db_session, made.id)["budget"] == answers["budget"]
+    assert queries.get_answers(db_session, made.id)["budget"] == answers["budget"]
     assert sent.content["sections"]["budget"] == answers["budget"]
     stored = db_session.query(AppliedYear).filter_by(application_id=made.id).all()
-    assert {row.year: row.ore for row in stored} == budget_of(answers["budget"]).applied
+    assert {row.year: row.ore for row in stored} == read_budget(answers["budget"]).applied

@@ -67,7 +67,7 @@ def test_a_part_that_is_asked_about_says_what_to_complete_and_can_be_saved(
 
     typed = {**shown.form(page(asked, "need")), "need": "Det gäller 78 personer."}
     assert client.post(page(asked, "need"), data=typed).status_code == 303
-    assert queries.answers(db_session, asked.id)["need"]["need"] == "Det gäller 78 personer."
+    assert queries.get_answers(db_session, asked.id)["need"]["need"] == "Det gäller 78 personer."
 
 
 def test_a_part_that_is_not_asked_about_is_locked(client, db_session, asked):
@@ -79,7 +79,7 @@ def test_a_part_that_is_not_asked_about_is_locked(client, db_session, asked):
     answer = client.post(page(asked, "goals"), data={"goals-0-goal": "Annat", "version": "1"})
     assert answer.status_code == 422
     assert "kan inte ändras" in answer.words
-    assert queries.answers(db_session, asked.id)["goals"] == VAGEN_VIDARE["goals"]
+    assert queries.get_answers(db_session, asked.id)["goals"] == VAGEN_VIDARE["goals"]
 
 
 def test_attachments_that_are_asked_for_can_be_added(client, asked):
@@ -96,7 +96,7 @@ def test_the_office_writes_what_came_on_paper(client, db_session, sign_in):
 
     typed = {**client.get(page(made, "need")).form(page(made, "need")), "need": "Stöd"}
     assert client.post(page(made, "need"), data=typed).status_code == 303
-    assert queries.answers(db_session, made.id)["need"] == {"need": "Stöd"}
+    assert queries.get_answers(db_session, made.id)["need"] == {"need": "Stöd"}
 
 
 def test_a_draft_of_an_applicant_is_not_the_offices(client, new_client, db_session, sign_in):
@@ -177,7 +177,7 @@ def test_who_may_only_read_from_now_on_keeps_the_text(client, db_session, writer
     made = drafts.create_draft(db_session, actor=writer)
     address = page(made, "need")
     typed = {**client.get(address).form(address), "need": "Det gäller 78 personer."}
-    queries.collaborators(db_session, made.id)[0].part = WriterPart.COMMENT
+    queries.list_collaborators(db_session, made.id)[0].part = WriterPart.COMMENT
     db_session.flush()
 
     answer = client.post(address, data=typed)

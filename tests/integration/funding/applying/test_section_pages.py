@@ -8,7 +8,7 @@ from app.association.organisation.domain import PartyType
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState, WriterPart
-from app.funding.applications.domain.tailoring import TailoredForm, sections
+from app.funding.applications.domain.tailoring import TailoredForm, list_sections
 from app.funding.applications.models import Collaborator
 from app.funding.applying.services import drafts
 from app.kernel.core import clock
@@ -59,11 +59,11 @@ def post(client, draft, key, **changes):
 
 
 def kept(session, draft, key):
-    row = queries.section_row(session, draft.id, key)
+    row = queries.find_section_row(session, draft.id, key)
     return row.content if row else None
 
 
-@pytest.mark.parametrize("key", [one.key for one in sections(TailoredForm(1))])
+@pytest.mark.parametrize("key", [one.key for one in list_sections(TailoredForm(1))])
 def test_every_part_has_a_page_when_empty(client, draft, key):
     answer = client.get(page(draft, key))
 
@@ -71,7 +71,7 @@ def test_every_part_has_a_page_when_empty(client, draft, key):
     assert "Spara och fortsätt" in answer.text
 
 
-@pytest.mark.parametrize("key", [one.key for one in sections(TailoredForm(1))])
+@pytest.mark.parametrize("key", [one.key for one in list_sections(TailoredForm(1))])
 def test_vagen_vidare_is_the_same_after_being_shown_and_saved(client, db_session, full, key):
     answer = post(client, full, key, do="save")
 
@@ -80,7 +80,7 @@ def test_vagen_vidare_is_the_same_after_being_shown_and_saved(client, db_session
 
 
 def test_saving_and_going_on_leads_through_every_part_to_the_attachments(client, full):
-    keys = [one.key for one in sections(TailoredForm(1))]
+    keys = [one.key for one in list_sections(TailoredForm(1))]
     for key, following in zip(keys, [*keys[1:], None], strict=True):
         answer = post(client, full, key, do="next")
         expected = page(full, following) if following else f"/ansokningar/{full.id}/bilagor"

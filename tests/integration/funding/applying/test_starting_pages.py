@@ -41,8 +41,8 @@ class TestStart:
         form = {**client.get("/ansokningar/ny").form(), "kind": "new"}
         draft = client.post("/ansokningar/ny", data=form).headers["Location"]
         assert "kommer från er förra ansökan" in client.get(draft).words
-        before = queries.answers(db_session, last.id)
-        assert queries.answers(db_session, int(draft.rpartition("/")[2])) == {
+        before = queries.get_answers(db_session, last.id)
+        assert queries.get_answers(db_session, int(draft.rpartition("/")[2])) == {
             "organisation": {
                 name: one for name, one in before["organisation"].items() if "giro" not in name
             },
@@ -84,7 +84,7 @@ class TestStart:
         (made,) = db_session.scalars(select(Application))
         assert made.on_paper
         assert made.call_id is None
-        assert queries.collaborators(db_session, made.id) == []
+        assert queries.list_collaborators(db_session, made.id) == []
 
     @pytest.mark.parametrize("role", [Role.CHAIR, Role.MEMBER, Role.AUDITOR])
     def test_others_do_not_apply(self, client, sign_in, world, role):

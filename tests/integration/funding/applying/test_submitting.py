@@ -14,11 +14,11 @@ from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application, Call
 from app.funding.applications.services import Colleague
-from app.funding.applying.domain.checks import fingerprint
+from app.funding.applying.domain.checks import hash_submission
 from app.funding.applying.services import submissions
 from app.funding.applying.services.drafts import add_file
 from app.funding.applying.services.invitations import invite
-from app.funding.applying.services.submissions import draft
+from app.funding.applying.services.submissions import render_draft_document
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError, NotFound, format_error
 from app.kernel.database import audit_log
@@ -74,7 +74,7 @@ class TestSubmit:
     ):
         application = begun(db_session, fatima)
 
-        made = submissions.submit(
+        made = submissions.submit_application(
             db_session, actor=applicant, application_id=application.id, link="https://x/ansokan"
         )
 
@@ -82,7 +82,7 @@ class TestSubmit:
         assert application.case.number == "2017/0001"
         assert application.case.heading == "Ansökan om medfinansiering, Vägen vidare"
         assert made.number == 1
-        assert made.sha256 == fingerprint(made.content)
+        assert made.sha256 == hash_submission(made.content)
         assert made.content["sections"] == full_answers()
         (record,) = register.list_records(db_session, application.case_id)
         assert record.counterpart == "Medlefors folkhögskola"
@@ -100,7 +100,7 @@ class TestSubmit:
         planned(db_session, world, date(2017, 2, 24), date(2017, 3, 24), date(2017, 5, 12))
         application = begun(db_session, fatima)
 
-        submissions.submit(db_session, actor=applicant, application_id=application.id)
+        submissions.submit_application(db_session, actor=applicant, application_id=application.id)
 
         assert "väntas tas upp av styrelsen den 24 mars 2017" in outbox()[0].body
 
@@ -108,13 +108,15 @@ class TestSubmit:
         self, db_session, fatima, applicant
     ):
         application = begun(db_session, fatima)
-        made = submissions.submit(db_session, actor=applicant, application_id=application.id)
+        made = submissions.submit_application(
+            db_session, actor=applicant, application_id=application.id
+        )
         content = files.read_content(made.file_version)
         assert content.startswith(b"PK")
         assert made.file_version.data["inskickning"]["sha256"] == made.sha256
         assert made.file_version.data["dnr"] == "2017/0001"
         assert db_session.scalars(select(Application.state)).all() == [ApplicationState.SUBMITTED]
-        assert [one.number for one in queries.submissions(db_session, application.id)] == [1]
+        assert [one.number for one in queries.list_submissions(db_session, application.id)] == [1]
 
     def test_what_is_missing_stops_it_and_nothing_is_half_done(
         self, db_session, fatima, applicant, outbox
@@ -123,7 +125,9 @@ class TestSubmit:
         db_session.commit()
 
         with pytest.raises(DomainError) as refused:
-            submissions.submit(db_session, actor=applicant, application_id=application.id)
+            submissions.submit_application(
+                db_session, actor=applicant, application_id=application.id
+            )
         db_session.rollback()
 
         assert refused.value.details["reasons"] == ["application.incomplete"]
@@ -141,9 +145,11 @@ class TestSubmit:
         ]
         application = begun(db_session, fatima, answers=full_answers(parties={"parties": rows}))
         with pytest.raises(DomainError):
-            submissions.submit(db_session, actor=applicant, application_id=application.id)
+            submissions.submit_application(
+                db_session, actor=applicant, application_id=application.id
+            )
         application.parties_override = "Förstudie."
-        submissions.submit(db_session, actor=applicant, application_id=application.id)
+        submissions.submit_application(db_session, actor=applicant, application_id=application.id)
         assert application.state is ApplicationState.SUBMITTED
 
     def test_after_the_last_day_it_is_refused_until_the_office_opens_it(
@@ -152,10 +158,12 @@ class TestSubmit:
         call = in_call(db_session, date(2017, 2, 14))
         application = begun(db_session, fatima, call_id=call.id)
         with pytest.raises(DomainError) as refused:
-            submissions.submit(db_session, actor=applicant, application_id=application.id)
+            submissions.submit_application(
+                db_session, actor=applicant, application_id=application.id
+            )
         assert "Kontakta kansliet" in format_error(refused.value)
 
-        submissions.reopen(
+        submissions.extend_submission_deadline(
             db_session,
             actor=office,
             application_id=application.id,
@@ -164,19 +172,21 @@ class TestSubmit:
             link="https://x/ansokan",
         )
         assert "till och med den 16 februari 2017" in outbox()[0].body
-        submissions.submit(db_session, actor=applicant, application_id=application.id)
+        submissions.submit_application(db_session, actor=applicant, application_id=application.id)
         assert application.state is ApplicationState.SUBMITTED
 
     def test_a_second_time_is_refused(self, db_session, fatima, applicant):
         application = begun(db_session, fatima)
-        submissions.submit(db_session, actor=applicant, application_id=application.id)
+        submissions.submit_application(db_session, actor=applicant, application_id=application.id)
         with pytest.raises(DomainError) as refused:
-            submissions.submit(db_session, actor=applicant, application_id=application.id)
+            submissions.submit_application(
+                db_session, actor=applicant, application_id=application.id
+            )
         assert refused.value.code == "transition.not_allowed"
 
     def test_the_database_keeps_one_sending_per_number(self, db_session, fatima, applicant):
         application = begun(db_session, fatima)
-        submissions.submit(db_session, actor=applicant, application_id=application.id)
+        submissions.submit_application(db_session, actor=applicant, application_id=application.id)
         with pytest.raises(IntegrityError), db_session.begin_nested():
             db_session.execute(
                 text(
@@ -191,12 +201,14 @@ class TestSubmit:
 class TestFreeze:
     def test_each_is_numbered_and_the_earlier_one_stays(self, db_session, fatima, applicant):
         application = begun(db_session, fatima)
-        first = submissions.submit(db_session, actor=applicant, application_id=application.id)
-        row = queries.section_row(db_session, application.id, "initiative")
+        first = submissions.submit_application(
+            db_session, actor=applicant, application_id=application.id
+        )
+        row = queries.find_section_row(db_session, application.id, "initiative")
         row.content = {**row.content, "summary": "Kortare."}
         db_session.flush()
 
-        second = submissions.freeze(db_session, actor=None, application=application)
+        second = submissions.create_submission(db_session, actor=None, application=application)
 
         assert (first.number, second.number) == (1, 2)
         assert first.sha256 != second.sha256
@@ -213,7 +225,9 @@ class TestFreeze:
             filename="avsikt.pdf",
             content=PDF,
         )
-        made = submissions.submit(db_session, actor=applicant, application_id=application.id)
+        made = submissions.submit_application(
+            db_session, actor=applicant, application_id=application.id
+        )
         (file,) = made.content["files"]
         assert file["filename"] == "avsikt.pdf"
         assert len(file["sha256"]) == 64
@@ -222,7 +236,10 @@ class TestFreeze:
 
     def test_a_draft_is_printed_with_its_mark_and_the_same_all_day(self, db_session, fatima):
         application = begun(db_session, fatima, answers={})
-        first, second = draft(db_session, application), draft(db_session, application)
+        first, second = (
+            render_draft_document(db_session, application),
+            render_draft_document(db_session, application),
+        )
         assert first.filename == "Ansökan utan namn utkast.docx"
         assert first.rendered.content == second.rendered.content
 
@@ -238,7 +255,7 @@ class TestOnPaper:
         self, db_session, world, office, outbox
     ):
         application = self.paper(db_session)
-        submissions.submit(
+        submissions.submit_application(
             db_session,
             actor=office,
             application_id=application.id,
@@ -256,7 +273,7 @@ class TestOnPaper:
         answers = full_answers(initiative={"kind": kind})
         application = self.paper(db_session, answers=answers)
         with pytest.raises(DomainError) as refused:
-            submissions.submit(
+            submissions.submit_application(
                 db_session,
                 actor=office,
                 application_id=application.id,
@@ -268,7 +285,7 @@ class TestOnPaper:
     def test_one_that_came_in_time_is_taken_in_after_the_last_day(self, db_session, world, office):
         call = in_call(db_session, date(2017, 2, 12))
         application = self.paper(db_session, call_id=call.id)
-        submissions.submit(
+        submissions.submit_application(
             db_session,
             actor=office,
             application_id=application.id,
@@ -282,9 +299,11 @@ class TestOnPaper:
         application = self.paper(db_session, call_id=call.id)
         values = {"received_on": date(2017, 2, 10), "scan": self.scan()}
         with pytest.raises(DomainError) as refused:
-            submissions.submit(db_session, actor=office, application_id=application.id, **values)
+            submissions.submit_application(
+                db_session, actor=office, application_id=application.id, **values
+            )
         assert refused.value.details["reasons"] == ["application.after_last_day"]
-        submissions.submit(
+        submissions.submit_application(
             db_session,
             actor=office,
             application_id=application.id,
@@ -310,14 +329,16 @@ class TestOnPaper:
         application = self.paper(db_session)
         values = {"received_on": date(2017, 2, 10), "scan": self.scan(), **change}
         with pytest.raises(DomainError) as refused:
-            submissions.submit(db_session, actor=office, application_id=application.id, **values)
+            submissions.submit_application(
+                db_session, actor=office, application_id=application.id, **values
+            )
         assert refused.value.code == code
         assert refused.value.field in {"received_on", "scan"}
 
     def test_what_belongs_to_paper_is_refused_for_the_others(self, db_session, fatima, applicant):
         application = begun(db_session, fatima)
         with pytest.raises(DomainError, match="only_paper"):
-            submissions.submit(
+            submissions.submit_application(
                 db_session,
                 actor=applicant,
                 application_id=application.id,
@@ -330,12 +351,12 @@ class TestOnPaper:
 )
 def test_rule_dec_nothing_is_promised_when_it_is_not_under_way(db_session, fatima, state):
     application = begun(db_session, fatima, state=state)
-    assert submissions.promised(db_session, application).board_on is None
+    assert submissions.get_expected_schedule(db_session, application).board_on is None
 
 
 def test_one_that_does_not_exist_cannot_be_sent(db_session, applicant):
     with pytest.raises(NotFound):
-        submissions.submit(db_session, actor=applicant, application_id=999)
+        submissions.submit_application(db_session, actor=applicant, application_id=999)
 
 
 def test_a_colleague_needs_an_address(db_session, fatima, applicant):

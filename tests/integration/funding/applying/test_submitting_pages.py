@@ -150,7 +150,7 @@ class TestSubmit:
         done = client.post(address, data={**page.form(), "confirmed": "y"})
         assert done.headers["Location"] == f"/ansokningar/{application.id}/kvitto"
         receipt = client.get(done.headers["Location"])
-        (sent,) = queries.submissions(db_session, application.id)
+        (sent,) = queries.list_submissions(db_session, application.id)
         assert application.case.number in receipt.words
         assert sent.sha256 in receipt.words.replace(" ", "")
         assert "den 24 mars 2017" in receipt.words
@@ -221,8 +221,8 @@ class TestSubmit:
         actor_is = db_session.get(Person, fatima.id)
         assert actor_is is fatima
         application.state = ApplicationState.DRAFT
-        submissions.freeze(db_session, actor=None, application=application)
-        submissions.freeze(db_session, actor=None, application=application)
+        submissions.create_submission(db_session, actor=None, application=application)
+        submissions.create_submission(db_session, actor=None, application=application)
         page = client.get(f"/ansokningar/{application.id}/inskickad/1")
         assert "Läs den senaste versionen" in page.words
 

@@ -11,7 +11,7 @@ from app.association.register import queries as register
 from app.funding.applications.domain import ApplicationState, CompletionState
 from app.funding.applications.models import Submission
 from app.funding.applying.services import submissions
-from app.funding.preparation.queries import matters_by_meeting
+from app.funding.preparation.queries import count_matters_by_meeting
 from app.funding.preparation.services import rounds
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
@@ -52,13 +52,15 @@ class TestReopen:
         application = begun(db_session, fatima)
         wanted = {"until": date(2017, 2, 20), "reason": "Sjukdom.", **values}
         with pytest.raises(DomainError) as refused:
-            submissions.reopen(db_session, actor=office, application_id=application.id, **wanted)
+            submissions.extend_submission_deadline(
+                db_session, actor=office, application_id=application.id, **wanted
+            )
         assert refused.value.field == field
 
     def test_one_that_has_been_sent_is_completed_instead(self, db_session, fatima, office):
         application = begun(db_session, fatima, state=ApplicationState.SUBMITTED)
         with pytest.raises(DomainError, match="only_drafts"):
-            submissions.reopen(
+            submissions.extend_submission_deadline(
                 db_session,
                 actor=office,
                 application_id=application.id,
@@ -70,13 +72,13 @@ class TestReopen:
 class TestWithdraw:
     def test_a_draft_leaves_no_trace_in_the_register(self, db_session, fatima, applicant):
         application = begun(db_session, fatima)
-        submissions.withdraw(db_session, actor=applicant, application_id=application.id)
+        submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
         assert application.state is ApplicationState.WITHDRAWN
         assert application.case_id is None
 
     def test_one_that_was_sent_stays_in_its_case(self, db_session, fatima, applicant):
         application = begun(db_session, fatima, state=ApplicationState.IN_PREPARATION)
-        submissions.withdraw(
+        submissions.withdraw_application(
             db_session,
             actor=applicant,
             application_id=application.id,
@@ -93,10 +95,10 @@ class TestWithdraw:
         self, db_session, world, office, fatima, applicant, outbox
     ):
         application = begun(db_session, fatima, state=ApplicationState.REGISTERED)
-        rounds.assign(
+        rounds.assign_to_group(
             db_session, actor=office, application_id=application.id, body_id=world.group.id
         )
-        submissions.withdraw(db_session, actor=applicant, application_id=application.id)
+        submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
         told = {(mail.recipient, mail.heading) for mail in outbox()}
         assert ("fatima@medlefors.example", f"Ansökan är återtagen: {application.name}") in told
         asked = {to for to, what in told if what == f"Inget yttrande behövs: {application.name}"}
@@ -107,7 +109,7 @@ class TestWithdraw:
         self, db_session, world, office, fatima, applicant
     ):
         application = begun(db_session, fatima, state=ApplicationState.REGISTERED)
-        round_ = rounds.assign(
+        round_ = rounds.assign_to_group(
             db_session,
             actor=office,
             application_id=application.id,
@@ -115,16 +117,16 @@ class TestWithdraw:
             meets_on=date(2017, 2, 20),
         )
         meeting_id = round_.meeting_id
-        assert matters_by_meeting(db_session) == {meeting_id: 1}
-        submissions.withdraw(db_session, actor=applicant, application_id=application.id)
-        assert matters_by_meeting(db_session) == {}
+        assert count_matters_by_meeting(db_session) == {meeting_id: 1}
+        submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
+        assert count_matters_by_meeting(db_session) == {}
 
     def test_an_open_request_for_completion_is_taken_back(
         self, db_session, fatima, applicant, clock
     ):
         application = begun(db_session, fatima, state=ApplicationState.SUBMITTED)
         asked = ask_for_completion(db_session, application)
-        submissions.withdraw(db_session, actor=applicant, application_id=application.id)
+        submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
         assert asked.state is CompletionState.WITHDRAWN
 
     @pytest.mark.parametrize(
@@ -133,7 +135,9 @@ class TestWithdraw:
     def test_after_the_decision_it_is_refused(self, db_session, fatima, applicant, state):
         application = begun(db_session, fatima, state=state)
         with pytest.raises(DomainError) as refused:
-            submissions.withdraw(db_session, actor=applicant, application_id=application.id)
+            submissions.withdraw_application(
+                db_session, actor=applicant, application_id=application.id
+            )
         assert refused.value.code == "transition.not_allowed"
 
 
@@ -144,7 +148,7 @@ class TestWithdrawFromAnAgenda:
 
     def test_the_case_leaves_the_agenda(self, db_session, world, application, applicant):
         meeting = board.placed(db_session, world, application)
-        submissions.withdraw(db_session, actor=applicant, application_id=application.id)
+        submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
         assert application.state is ApplicationState.WITHDRAWN
         assert not agenda_queries.find_item_about_case(
             db_session, meeting_id=meeting.id, case_id=application.case_id
@@ -156,7 +160,9 @@ class TestWithdrawFromAnAgenda:
         board.placed(db_session, world, application)
         clock.stop("2017-02-24 08:00")
         with pytest.raises(DomainError, match="board_treats_it"):
-            submissions.withdraw(db_session, actor=applicant, application_id=application.id)
+            submissions.withdraw_application(
+                db_session, actor=applicant, application_id=application.id
+            )
 
     def test_the_page_says_so_instead_of_asking(
         self, client, sign_in, db_session, world, fatima, clock
@@ -172,9 +178,11 @@ class TestWithdrawFromAnAgenda:
 
     def test_the_promise_is_the_day_of_the_agenda(self, db_session, world, application):
         board.placed(db_session, world, application)
-        assert submissions.promised(db_session, application).board_on == date(2017, 2, 24)
+        assert submissions.get_expected_schedule(db_session, application).board_on == date(
+            2017, 2, 24
+        )
 
     def test_without_a_day_there_is_nothing_to_leave(self, db_session, fatima, applicant):
         application = begun(db_session, fatima, state=ApplicationState.ON_AGENDA)
-        submissions.withdraw(db_session, actor=applicant, application_id=application.id)
+        submissions.withdraw_application(db_session, actor=applicant, application_id=application.id)
         assert application.state is ApplicationState.WITHDRAWN

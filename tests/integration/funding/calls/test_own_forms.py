@@ -9,18 +9,18 @@ from io import BytesIO
 import pytest
 from sqlalchemy import select
 
-from app.funding.agreements.services import usual_terms
+from app.funding.agreements.services import build_default_terms
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState
-from app.funding.applications.domain.differences import shown
+from app.funding.applications.domain.differences import format_answers
 from app.funding.applications.domain.refusals import AnswersRefused
-from app.funding.applications.domain.tailoring import Start, sections
+from app.funding.applications.domain.tailoring import Start, list_sections
 from app.funding.applications.models import Application, Call
 from app.funding.applying.services import drafts
-from app.funding.applying.services.submissions import lacks_of
+from app.funding.applying.services.submissions import list_problems
 from app.funding.calls.services.questions import change_form
 from app.funding.casework.exchange import export_application, import_application
-from app.funding.preparation.services.agenda import application_paper
+from app.funding.preparation.services.agenda import list_application_papers
 from app.kernel.core.actor import Actor
 from tests.factories.applications import create_application, full_answers
 from tests.factories.meetings import create_meeting
@@ -63,13 +63,15 @@ def begun(client, db_session, call: Call) -> Application:
 def answer(session, application: Application, **own) -> None:
     """Save sample answers in every section of the form, with per-section overrides."""
     sample = full_answers()
-    for page in sections(application.form):
+    for page in list_sections(application.form):
         given = {one.name: sample.get(page.key, {}).get(one.name) for one in page.fields}
         if page.key == "budget":
             given = sample["budget"]
         drafts.save_section(
             session,
-            actor=Actor(1, queries.collaborators(session, application.id)[0].person_id, "Fatima"),
+            actor=Actor(
+                1, queries.list_collaborators(session, application.id)[0].person_id, "Fatima"
+            ),
             application_id=application.id,
             key=page.key,
             version=0,
@@ -161,7 +163,7 @@ def test_another_asks_its_own_questions_and_sets_its_own_terms(client, office, d
     again = begun(client, db_session, call)
     assert "Vem har ni frågat?" in client.get(f"/ansokningar/{again.id}/del/need").words
 
-    terms = usual_terms(db_session, application)
+    terms = build_default_terms(db_session, application)
     assert terms.terms == "Medlen betalas ut i efterskott."
 
 
@@ -205,14 +207,14 @@ def test_a_third_takes_ideas_that_become_applications(
     words = office.get(f"{one}/skillnad/2").words
     assert "Analys" in words
     assert idea.case.number == number
-    sent = queries.submissions(db_session, idea.id)
+    sent = queries.list_submissions(db_session, idea.id)
     assert [found.form.start for found in sent] == [Start.WHOLE, Start.IDEA]
 
 
 def answer_again(session, application):
-    actor = Actor(1, queries.collaborators(session, application.id)[0].person_id, "Fatima")
+    actor = Actor(1, queries.list_collaborators(session, application.id)[0].person_id, "Fatima")
     for key, content in full_answers().items():
-        row = queries.section_row(session, application.id, key)
+        row = queries.find_section_row(session, application.id, key)
         drafts.save_section(
             session,
             actor=actor,
@@ -229,7 +231,7 @@ def test_what_came_by_mail_is_the_application_itself(office, db_session, world):
     one = f"/ansokningar/{application.id}"
     actor = Actor(1, world.director.person_id, "Helena")
     sample = full_answers()
-    for page in sections(application.form):
+    for page in list_sections(application.form):
         names = {field.name for field in page.fields}
         content = {name: value for name, value in sample[page.key].items() if name in names}
         drafts.save_section(
@@ -246,7 +248,7 @@ def test_what_came_by_mail_is_the_application_itself(office, db_session, world):
     answered = office.post(f"{one}/skicka-in", data=sent, content_type="multipart/form-data")
     assert answered.status_code == 303, answered.words
     assert "Ansökan så som den kom in" in office.get(one).words
-    _cover, itself = application_paper(db_session, application)
+    _cover, itself = list_application_papers(db_session, application)
     assert itself.title.startswith("Ansökan så som den kom in")
 
 
@@ -256,7 +258,7 @@ def test_a_form_of_ones_own_goes_along_in_the_json_file(client, office, db_sessi
     own = {"own-0-label": "Hur hörde ni talas om oss?", "own-0-sort": "line"}
     change(office, questions, **own)
     application = begun(client, db_session, call)
-    name = application.form.own_of("more")[0].name
+    name = application.form.list_custom_questions("more")[0].name
     answer(db_session, application, more={name: "På webben"}, budget={"financing": []})
     db_session.commit()
 
@@ -265,7 +267,9 @@ def test_a_form_of_ones_own_goes_along_in_the_json_file(client, office, db_sessi
     assert json.loads(content)["version"] == 2
     made = import_application(db_session, actor=None, content=content)
     assert made.form == application.form
-    found = {one.key: one for one in shown(made.form, queries.answers(db_session, made.id))}
+    found = {
+        one.key: one for one in format_answers(made.form, queries.get_answers(db_session, made.id))
+    }
     assert found["more"].answers[0].words == "På webben"
 
 
@@ -331,9 +335,9 @@ def test_an_idea_is_asked_for_a_required_attachment(client, office, db_session, 
     assert office.post(f"{one}/hela-ansokan", data=form).status_code == 422
 
     assert "Lägg till bilagan ”Stadgar”." in client.get(f"{one}/komplettering/1").words
-    assert "attachment" in {lack.code for lack in lacks_of(db_session, idea, {})}
+    assert "attachment" in {lack.code for lack in list_problems(db_session, idea, {})}
     change(client, f"{one}/bilagor", wanted="Stadgar", file=(BytesIO(PDF), "vår.pdf"))
-    assert "attachment" not in {lack.code for lack in lacks_of(db_session, idea, {})}
+    assert "attachment" not in {lack.code for lack in list_problems(db_session, idea, {})}
 
 
 def test_a_form_saved_as_it_is_or_wrongly_stays_as_it_is(office, db_session, world):

@@ -221,7 +221,7 @@ class TestNothingIsGivenAway:
         clock.move(days=40)
         call.closes_on = None
         ask(client, call, email="ny@medlefors.example")
-        sign_ups.tidy(db_session)
+        sign_ups.delete_old_sign_ups(db_session)
         assert db_session.scalars(select(SignUp.email)).all() == ["ny@medlefors.example"]
 
 

@@ -17,12 +17,12 @@ from app.documents.pdf.libreoffice import find_executable
 from app.documents.sealing.models import PdfExport
 from app.documents.sealing.services.export_job import run_next_export
 from app.funding.applications import queries
-from app.funding.applications.domain.answers import read_answers
-from app.funding.applications.domain.budget import payer_words
-from app.funding.applications.domain.tailoring import TailoredForm, sections
-from app.funding.applying.queries import places
+from app.funding.applications.domain.answers import parse_answers
+from app.funding.applications.domain.budget import format_financier_input
+from app.funding.applications.domain.tailoring import TailoredForm, list_sections
+from app.funding.applying.queries import list_municipality_names
 from app.funding.calls.domain.form_blocks import read_blocks
-from app.funding.calls.domain.word_form import printed
+from app.funding.calls.domain.word_form import list_printed_pages
 from app.funding.calls.services.word_form import queue_pdfs
 from app.kernel.core.actor import Role
 from app.kernel.core.money import format_kronor
@@ -35,7 +35,9 @@ from tests.integration.funding.calls.test_own_forms import ALL, begun, change, w
 def answers(db_session, world):
     """The answers of a whole application, in one of this association's kommuner."""
     found = full_answers()
-    found["initiative"]["municipalities"] = places(db_session, date(2017, 2, 15))[:1]
+    found["initiative"]["municipalities"] = list_municipality_names(db_session, date(2017, 2, 15))[
+        :1
+    ]
     return found
 
 
@@ -49,7 +51,7 @@ def filled_in(blank: bytes, answers) -> bytes:
     """Write the answers of the whole form in its boxes."""
     document, pages = (
         docx.Document(BytesIO(blank)),
-        {one.title: one for one in printed(TailoredForm(), [])},
+        {one.title: one for one in list_printed_pages(TailoredForm(), [])},
     )
     for block in document.iter_inner_content():
         if block.style.name == "Heading 2":
@@ -63,7 +65,12 @@ def filled_in(blank: bytes, answers) -> bytes:
 def _in_rows(budget):
     return {
         "costs": [
-            {**cost, "financier": payer_words(cost["financier"]), "period": period, "ore": ore}
+            {
+                **cost,
+                "financier": format_financier_input(cost["financier"]),
+                "period": period,
+                "ore": ore,
+            }
             for cost in budget["costs"]
             for period, ore in cost["amounts"].items()
         ],
@@ -122,7 +129,7 @@ def test_everybody_reads_the_questions_as_page_word_and_pdf(client, office, db_s
     word = str(read_blocks(client.get(f"{public}/blankett.docx").data))
     sheets = PdfReader(BytesIO(client.get(f"{public}/blankett.pdf").data)).pages
     pdf = " ".join(word for one in sheets for word in one.extract_text().split())
-    asked = [one.label for part in sections(call.form) for one in part.fields]
+    asked = [one.label for part in list_sections(call.form) for one in part.fields]
     assert "Hämta som PDF" in page
     for text in (page, word, pdf):
         assert [one for one in (*asked, "Vem tipsade er?", "Stadgar") if one not in text] == []
@@ -154,12 +161,13 @@ def test_the_office_brings_in_a_mailed_form_that_libreoffice_saved(
     answer = upload(office, application, mailed)
 
     assert answer.location == f"{one}/kontroll", answer.words
-    kept = queries.answers(db_session, application.id)
+    kept = queries.get_answers(db_session, application.id)
     answers["purpose"]["purposes"].sort(
         key=kept["purpose"]["purposes"].index
     )  # ticks have no order
     assert kept == {
-        page.key: read_answers(page, answers[page.key])[0] for page in sections(TailoredForm())
+        page.key: parse_answers(page, answers[page.key])[0]
+        for page in list_sections(TailoredForm())
     }
     scan = (BytesIO(mailed), file.name)
     change(office, f"{one}/skicka-in", received_on="2017-02-14", confirmed="y", scan=scan)
@@ -182,7 +190,7 @@ def test_an_applicant_is_told_what_did_not_come_in(
     page = upload(client, application, filled_in(blank, answers))
 
     assert "Svar som saknas eller är osäkra Organisation: Bankgiro" in page.words
-    kept = queries.answers(db_session, application.id)["organisation"]
+    kept = queries.get_answers(db_session, application.id)["organisation"]
     assert (kept["name"], kept["bankgiro"]) == ("Nytt", "670-6600")
     assert "Antal kvinnor" not in client.get(f"{one}/del/target_group").words
     change(client, f"{one}/del/target_group", description="Handläggare")

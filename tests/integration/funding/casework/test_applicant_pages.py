@@ -91,7 +91,7 @@ class TestOwnPage:
         decision = db_session.scalars(
             select(ApplicationDecision).where(ApplicationDecision.stage == Stage.DECISION)
         ).one()
-        (sent,) = queries.submissions(db_session, application.id)
+        (sent,) = queries.list_submissions(db_session, application.id)
         db_session.add(
             DecisionLetter(
                 decision_id=decision.id,
@@ -156,7 +156,7 @@ class TestOwnPage:
                 subject_type="application",
                 subject_id=application.id,
             )
-            submissions.freeze(db_session, actor=None, application=application)
+            submissions.create_submission(db_session, actor=None, application=application)
         db_session.commit()
         with counting() as many:
             client.get(address)

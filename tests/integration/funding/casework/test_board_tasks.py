@@ -6,7 +6,7 @@ import pytest
 
 from app.funding.agreements import services
 from app.funding.applications.domain import ApplicationState, DecisionKind
-from app.funding.casework.routes.tasks import board_tasks, handling_tasks
+from app.funding.casework.routes.tasks import list_handling_tasks, list_post_decision_tasks
 from app.funding.rulings.services import letters
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
@@ -22,14 +22,14 @@ def world(db_session, clock):
     return create_world(db_session)
 
 
-def _texts(app, session, actor, of=board_tasks) -> list[str]:
+def _texts(app, session, actor, of=list_post_decision_tasks) -> list[str]:
     with app.test_request_context():
         return [task.text for task in of(session, actor, kernel_clock.today())]
 
 
 def test_each_step_before_the_board_waits_in_turn(app, db_session, world):
     def texts() -> list[str]:
-        return _texts(app, db_session, cycle.office(world), handling_tasks)
+        return _texts(app, db_session, cycle.office(world), list_handling_tasks)
 
     application = board.ready(db_session, world)
     assert texts() == ["Skriv förslag till beslut om ansökan Vägen vidare"]

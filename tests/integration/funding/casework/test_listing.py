@@ -12,7 +12,7 @@ from sqlalchemy import update
 from app.association.organisation.domain import BodyKind
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState
 from app.funding.applications.models import Application, Preparation
-from app.funding.casework.domain.lists import StateGroup, Wanted, export_row
+from app.funding.casework.domain.lists import ApplicationFilter, StateGroup, build_export_row
 from app.funding.casework.models import SavedView
 from app.funding.casework.queries import lists
 from app.funding.casework.services import saved_views
@@ -38,7 +38,9 @@ def named(name: str, **more: object) -> dict[str, dict[str, object]]:
 
 
 def seen(session, actor, wanted=None) -> list[str]:
-    return [one.name for one in lists.applications(session, actor, wanted or Wanted())]
+    return [
+        one.name for one in lists.list_applications(session, actor, wanted or ApplicationFilter())
+    ]
 
 
 def test_each_sees_the_applications_that_she_may_read(db_session, world, sign_in, client):
@@ -79,21 +81,21 @@ def test_the_list_is_narrowed_by_text_year_standing_kind_direction_and_kommun(db
     )
 
     for wanted, names in [
-        (Wanted(text="ÅTER"), ["Åter i arbete"]),
-        (Wanted(text="2017/0002"), ["Bron"]),
-        (Wanted(text="medlefors bron"), ["Bron"]),
-        (Wanted(text="medlefors"), ["Bron", "Åter i arbete"]),
-        (Wanted(year=2017), ["Bron", "Åter i arbete"]),
-        (Wanted(year=2016), []),
-        (Wanted(standing=StateGroup.PENDING), ["Åter i arbete"]),
-        (Wanted(standing=StateGroup.REJECTED), ["Bron"]),
-        (Wanted(kind="pre_study"), ["Bron"]),
-        (Wanted(direction="individual"), ["Åter i arbete"]),
-        (Wanted(municipality="Malå"), ["Bron"]),
+        (ApplicationFilter(text="ÅTER"), ["Åter i arbete"]),
+        (ApplicationFilter(text="2017/0002"), ["Bron"]),
+        (ApplicationFilter(text="medlefors bron"), ["Bron"]),
+        (ApplicationFilter(text="medlefors"), ["Bron", "Åter i arbete"]),
+        (ApplicationFilter(year=2017), ["Bron", "Åter i arbete"]),
+        (ApplicationFilter(year=2016), []),
+        (ApplicationFilter(standing=StateGroup.PENDING), ["Åter i arbete"]),
+        (ApplicationFilter(standing=StateGroup.REJECTED), ["Bron"]),
+        (ApplicationFilter(kind="pre_study"), ["Bron"]),
+        (ApplicationFilter(direction="individual"), ["Åter i arbete"]),
+        (ApplicationFilter(municipality="Malå"), ["Bron"]),
     ]:
         assert seen(db_session, office, wanted) == names, wanted
-    assert lists.years(db_session) == (2017,)
-    assert list(lists.municipalities(db_session)) == ["Malå", "Norsjö", "Skellefteå"]
+    assert lists.list_submission_years(db_session) == (2017,)
+    assert list(lists.list_municipalities(db_session)) == ["Malå", "Norsjö", "Skellefteå"]
 
 
 def test_the_page_shows_the_pipeline_the_table_and_the_filters(db_session, world, sign_in, client):
@@ -147,7 +149,7 @@ def test_a_view_without_a_name_is_refused_by_the_service_too(db_session, world):
     office = world.actor(world.director, Role.DIRECTOR)
 
     with pytest.raises(DomainError) as refused:
-        saved_views.save_view(db_session, actor=office, name="  ", wanted=Wanted())
+        saved_views.save_view(db_session, actor=office, name="  ", filters=ApplicationFilter())
 
     assert (refused.value.code, refused.value.field) == ("application.view_without_name", "name")
 
@@ -155,10 +157,12 @@ def test_a_view_without_a_name_is_refused_by_the_service_too(db_session, world):
 def test_another_name_is_another_view(db_session, world):
     office = world.actor(world.director, Role.DIRECTOR)
     for name in ("Bron", "Alla nya"):
-        saved_views.save_view(db_session, actor=office, name=name, wanted=Wanted(text=name))
+        saved_views.save_view(
+            db_session, actor=office, name=name, filters=ApplicationFilter(text=name)
+        )
         db_session.flush()
 
-    kept = lists.views(db_session, office.person_id)
+    kept = lists.list_saved_views(db_session, office.person_id)
 
     assert [(view.name, view.query) for view in kept] == [
         ("Alla nya", "text=Alla+nya"),
@@ -205,12 +209,12 @@ def test_the_statistics_add_up_by_year_kind_direction_and_kommun(
     create_application(db_session, state=S.DECIDED, outcome=ApplicationOutcome.GRANTED_IN_PART)
     sign_in(client, Role.DIRECTOR)
 
-    assert lists.applied_by_year(db_session, 2017) == {
+    assert lists.sum_applied_since(db_session, 2017) == {
         str(year): 15_000_000 for year in range(2017, 2021)
     }
-    assert sum(lists.granted_by_year(db_session, 2004).values()) == 30_000_000
-    assert lists.by_kind(db_session, 2017) == [("esf", "individual", 60_000_000, 30_000_000)]
-    assert [name for name, *_ in lists.by_municipality(db_session, 2017)] == [
+    assert sum(lists.sum_granted_since(db_session, 2004).values()) == 30_000_000
+    assert lists.sum_by_kind(db_session, 2017) == [("esf", "individual", 60_000_000, 30_000_000)]
+    assert [name for name, *_ in lists.sum_by_municipality(db_session, 2017)] == [
         "Norsjö",
         "Skellefteå",
     ]
@@ -264,17 +268,17 @@ def test_the_list_costs_as_many_statements_however_many_there_are(
 
 def test_the_pages_of_a_long_list_hold_each_application_once(db_session, world, clock):
     office = world.actor(world.director, Role.DIRECTOR)
-    for number in range(lists.PAGE + 5):
+    for number in range(lists.PAGE_SIZE + 5):
         clock.move(hours=1)
         create_application(
             db_session, state=S.SUBMITTED, answers={"initiative": {"name": str(number)}}
         )
 
-    first = lists.applications(db_session, office, Wanted(), page=1)
-    second = lists.applications(db_session, office, Wanted(), page=2)
+    first = lists.list_applications(db_session, office, ApplicationFilter(), page=1)
+    second = lists.list_applications(db_session, office, ApplicationFilter(), page=2)
 
-    assert len(first) == lists.PAGE + 1
-    assert len({one.id for one in [*first[: lists.PAGE], *second]}) == lists.PAGE + 5
+    assert len(first) == lists.PAGE_SIZE + 1
+    assert len({one.id for one in [*first[: lists.PAGE_SIZE], *second]}) == lists.PAGE_SIZE + 5
     assert first[0].submitted_at - second[-1].submitted_at > timedelta(hours=50)
 
 
@@ -285,7 +289,7 @@ def test_an_application_from_just_after_new_year_belongs_to_the_new_year(db_sess
     )
     office = world.actor(world.director, Role.DIRECTOR)
 
-    (row,) = lists.applications(db_session, office, Wanted(year=2018))
+    (row,) = lists.list_applications(db_session, office, ApplicationFilter(year=2018))
 
-    assert (lists.years(db_session), row.id) == ((2018,), application.id)
-    assert export_row(row)[6] == date(2018, 1, 1)
+    assert (lists.list_submission_years(db_session), row.id) == ((2018,), application.id)
+    assert build_export_row(row)[6] == date(2018, 1, 1)

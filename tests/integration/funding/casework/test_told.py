@@ -9,7 +9,7 @@ import pytest
 from app.decisions.notice_board import services as notice_board
 from app.funding.agreements import services
 from app.funding.applications.domain import DecisionKind, WriterPart
-from app.funding.casework.routes.tasks import applicant_tasks
+from app.funding.casework.routes.tasks import list_applicant_tasks
 from app.funding.rulings import queries
 from app.funding.rulings.services import letters
 from app.kernel.core import clock as kernel_clock
@@ -100,7 +100,7 @@ class TestTheDecision:
         board.announced(db_session, world, refused)
         shown = client.get(page)
         last_day = notice_board.find_last_day_to_appeal(
-            db_session, queries.effect(db_session, refused.id)[1].record_id
+            db_session, queries.find_decision_with_paragraph(db_session, refused.id)[1].record_id
         )
         assert f"Sista dagen är den {long_date(last_day)}." in shown.words
 
@@ -121,8 +121,8 @@ class TestToDo:
         add_part(db_session, others, fatima, WriterPart.COMMENT)
         today = kernel_clock.today()
         with app.test_request_context():
-            found = applicant_tasks(db_session, applicant, today)
-            later = applicant_tasks(db_session, applicant, today + timedelta(days=90))
+            found = list_applicant_tasks(db_session, applicant, today)
+            later = list_applicant_tasks(db_session, applicant, today + timedelta(days=90))
         assert [(one.text, one.due) for one in found] == [
             ("Skriv klart ansökan Vägen vidare", date(2017, 3, 31)),
             ("Skriv klart ansökan utan namn", None),
@@ -131,4 +131,4 @@ class TestToDo:
 
     def test_others_have_nothing_of_the_kind(self, db_session, world):
         chair = world.actor(world.chair, Role.CHAIR)
-        assert applicant_tasks(db_session, chair, kernel_clock.today()) == []
+        assert list_applicant_tasks(db_session, chair, kernel_clock.today()) == []

@@ -25,7 +25,7 @@ from app.funding.figures.domain.exhibits import (
     Table,
     WholeDocument,
 )
-from app.funding.figures.services import as_word
+from app.funding.figures.services import render_word
 from app.kernel.core.actor import Role
 from tests.factories.people import actor_for, create_association, create_login, create_person
 from tests.integration.documents.pdf.test_archival import faults
@@ -75,14 +75,14 @@ def part(content: bytes, name: str = "word/document.xml") -> str:
 
 
 def test_the_same_paper_gives_the_same_bytes_later(session, clock):
-    first = as_word(session, PAPER)
+    first = render_word(session, PAPER)
     clock.move(days=3)
 
-    assert as_word(session, PAPER) == first
+    assert render_word(session, PAPER) == first
 
 
 def test_contents_and_notes_lead_to_places_that_are_there(session):
-    xml = part(as_word(session, PAPER))
+    xml = part(render_word(session, PAPER))
 
     places = dict(re.findall(r'w:name="(_Toc\d+)"/><w:r><w:t [^>]*>([^<]*)', xml))
     assert [places[one] for one in re.findall(r'w:anchor="(\w+)"', xml)] == [
@@ -95,7 +95,7 @@ def test_contents_and_notes_lead_to_places_that_are_there(session):
 def test_a_table_too_wide_for_the_page_goes_on_in_another_and_loses_nothing(session):
     wide = table("Alla år", columns=14)
 
-    file = docx.Document(BytesIO(as_word(session, only(wide))))
+    file = docx.Document(BytesIO(render_word(session, only(wide))))
 
     sums = [[cell.text for cell in one.rows[-1].cells] for one in file.tables]
     assert [row[0] for row in sums] == ["Summa"] * 3
@@ -108,8 +108,8 @@ def test_a_table_too_wide_for_the_page_goes_on_in_another_and_loses_nothing(sess
 def test_a_number_is_printed_once_in_a_chart_or_in_a_table_with_bars(session):
     with_sum = Chart(replace(ONLY_BARS.table, rows=(*BARS, table("").rows[-1])), (0,), "")
 
-    charted = docx.Document(BytesIO(as_word(session, only(ONLY_BARS))))
-    tabled = docx.Document(BytesIO(as_word(session, only(with_sum))))
+    charted = docx.Document(BytesIO(render_word(session, only(ONLY_BARS))))
+    tabled = docx.Document(BytesIO(render_word(session, only(with_sum))))
 
     assert (len(charted.inline_shapes), len(charted.tables)) == (1, 0)
     assert (len(tabled.inline_shapes), len(tabled.tables)) == (0, 1)
@@ -118,7 +118,7 @@ def test_a_number_is_printed_once_in_a_chart_or_in_a_table_with_bars(session):
 
 
 def test_one_chapter_has_no_front_page_and_a_chart_of_nothing_is_its_table(session):
-    made = as_word(session, only(Chart(table("Tomt", rows=1), (0,), "Inget.")))
+    made = render_word(session, only(Chart(table("Tomt", rows=1), (0,), "Inget.")))
 
     said = [one.text for one in docx.Document(BytesIO(made)).paragraphs if one.text]
     assert said[1:] == ["Årsredovisning 2024", "Tomt"]
@@ -132,7 +132,7 @@ def test_a_template_restyled_in_swedish_word_gives_tables_charts_and_contents_th
     upload = "rapport.docx", letterheads.saved(file)
     file_services.upload_template(session, actor=office(session), kind=RAPPORT, file=upload)
 
-    made = as_word(session, PAPER)
+    made = render_word(session, PAPER)
 
     assert {"Innehll1", "a3"} <= set(re.findall(r'pStyle w:val="(\w+)"', part(made)))
     assert "7A1F3D" in part(made, "word/charts/diagram1.xml")
@@ -147,7 +147,7 @@ def test_the_pdf_on_a_letterhead_has_the_right_pages_in_its_contents(session):
     }
     file_services.upload_branding(session, actor=office(session), files=files)
 
-    made = to_archival_pdf(as_word(session, PAPER))
+    made = to_archival_pdf(render_word(session, PAPER))
 
     pages = [one.extract_text() for one in pypdf.PdfReader(BytesIO(made)).pages]
     listed = {name: int(at) for name, at in re.findall(r"([^\W\d]+) ?\.{5,} ?(\d+)", pages[1])}
@@ -162,7 +162,7 @@ def test_the_pdf_on_a_letterhead_has_the_right_pages_in_its_contents(session):
 
 
 def test_word_is_shown_no_dots_before_it_has_counted_pages(session):
-    xml = part(as_word(session, PAPER))
+    xml = part(render_word(session, PAPER))
     in_word = re.sub(r"<mc:Fallback>.*?</mc:Fallback>", "", xml)
     assert ("PAGEREF" in xml, "PAGEREF" in in_word) == (True, False)
     assert not re.search(r"<w:tab/></w:r>(<[^>]*mc:[^>]*>)*</w:hyperlink>", in_word)

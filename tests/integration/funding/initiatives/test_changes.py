@@ -20,16 +20,16 @@ from app.funding.applications.domain import (
 )
 from app.funding.applications.domain.changes import Topic
 from app.funding.applications.models import Application
-from app.funding.applications.services import advance
+from app.funding.applications.services import advance_application
 from app.funding.applying import queries as applying_queries
-from app.funding.applying.queries import declined_unnoted
+from app.funding.applying.queries import list_unnoted_declined_grants
 from app.funding.applying.services import changes, drafts
 from app.funding.casework import exchange
 from app.funding.casework.queries import after_decision
 from app.funding.initiatives import queries, services
 from app.funding.payments import queries as payments
 from app.funding.payments.models import LineChange
-from app.funding.payments.services.adjusting import Adjusting, release
+from app.funding.payments.services.adjusting import Adjustment, release_to_frame
 from app.funding.rulings.services import letters
 from app.kernel.core import clock as time
 from app.kernel.core.errors import DomainError
@@ -137,7 +137,9 @@ def test_rule_change_each_kind_is_told_everywhere_and_counted_once(story, topic,
         assert row in word_text(office.get(f"{here}{part}/word")), part
     story.holds(kronor)
     found = story.initiative
-    assert [str(r.due_on) for r in queries.report_days(story.session, found) if r.final] == final
+    assert [
+        str(r.due_on) for r in queries.list_initiative_report_days(story.session, found) if r.final
+    ] == final
     assert all(found.starts_on <= one.due_on <= found.ends_on for one in agreement.payments)
     cancelled = topic == "cancel"
     assert (found.state == "cancelled") is cancelled
@@ -175,8 +177,8 @@ def test_a_new_owner_takes_over_and_the_old_one_is_let_go(story, outbox):
 
     found = story.initiative
     story.holds(FIRST)
-    assert (found.owner, queries.owners_application(found)) == ("Älvby kommun", made)
-    assert [one.name for one in queries.owners(story.session, found)] == ["Tove Lind"]
+    assert (found.owner, queries.get_current_owner_application(found)) == ("Älvby kommun", made)
+    assert [one.name for one in queries.list_owner_people(story.session, found)] == ["Tove Lind"]
     assert "Medlefors folkhögskola (894701-8480) Älvby kommun (222000-1933)" in word_text(
         story.office.get(f"/ansokningar/{made.id}/overenskommelse/word")
     )
@@ -203,7 +205,9 @@ def test_a_new_owner_takes_over_and_the_old_one_is_let_go(story, outbox):
     public = plain(story.owner.get("/beviljade-insatser").words)
     assert "Sökande Medlefors folkhögskola Ny insatsägare Älvby kommun" in public
     assert public.count("med Älvby kommun som insatsägare") == 2
-    application_services.add(story.session, story.actor, made, story.user.person, WriterPart.WRITE)
+    application_services.add_collaborator(
+        story.session, story.actor, made, story.user.person, WriterPart.WRITE
+    )
     assert story.owner.get(f"/insatser/{found.id}").status_code == 200
 
 
@@ -216,7 +220,7 @@ def test_changes_come_one_at_a_time_and_each_begins_from_the_last(story):
     assert "Ändringar som inte gäller ännu" in page
     assert "Ansök om förlängning" not in page
     with pytest.raises(DomainError):
-        services.end(story.session, actor=story.actor, initiative_id=story.initiative.id)
+        services.end_initiative(story.session, actor=story.actor, initiative_id=story.initiative.id)
 
     clauses = story.decide(more, DecisionKind.GRANT_IN_PART, amounts={(2019, 1): 30_000 * KR})
     assert clauses[-1] == "i övrigt avslå ansökan"
@@ -232,8 +236,10 @@ def test_changes_come_one_at_a_time_and_each_begins_from_the_last(story):
         extends_id=story.first.id,
     )
     assert (whole.topic, whole.extends, whole.ends_on) == (None, more, date(2020, 9, 30))
-    assert applying_queries.changes_nothing(story.session, whole)
-    assert agreement_queries.last_report_before(story.session, whole) == date(2020, 11, 29)
+    assert applying_queries.is_empty_change(story.session, whole)
+    assert agreement_queries.find_last_earlier_report_day(story.session, whole) == date(
+        2020, 11, 29
+    )
     assert "Inget saknas" in story.check(whole)
 
     longer = story.send(story.write("time", ends_on="2020-12-31"))
@@ -298,9 +304,9 @@ def test_an_early_end_counts_the_offices_moves_once_and_keeps_what_is_paid(story
     assert story.sign(made).status_code == 303
 
     assert story.frame == {2017: 150_000, 2018: 150_000, 2019: 149_993}
-    lines = {one.key: one.granted // KR for one in payments.account(session, found).lines}
+    lines = {one.key: one.granted // KR for one in payments.get_account(session, found).lines}
     assert (lines["Tolk", 2018], lines["Medfinansiering", 2018], len(lines)) == (5_000, 145_000, 4)
-    assert [one.target for one in payments.strikable(session, found).values()] == [None]
+    assert [one.target for one in payments.map_voidable_entries(session, found).values()] == [None]
     public = plain(story.owner.get("/beviljade-insatser").words)
     assert "beviljades 600 000 kr till 1 insats" in public
     assert "återfördes 150 000 kr" in public
@@ -330,9 +336,9 @@ def test_what_cannot_be_changed_says_why_also_at_a_direct_link(story):
         changes.begin_change(session, topic=Topic.TIME, **own)
     assert len(session.scalars(select(Application)).all()) == 4
 
-    services.end(session, actor=story.actor, initiative_id=story.initiative.id)
+    services.end_initiative(session, actor=story.actor, initiative_id=story.initiative.id)
     assert "Insatsen är avslutad" in story.owner.get(choose).words
-    queries.owner_side(session, story.initiative)[0].part = WriterPart.COMMENT
+    queries.list_owner_side(session, story.initiative)[0].part = WriterPart.COMMENT
     assert story.owner.get(choose).status_code == 404
 
 
@@ -341,7 +347,9 @@ def test_a_change_that_is_refused_or_declined_leaves_all_as_it_was(story, outbox
     cancel = story.send(story.write("cancel"))
     story.on("2017-04-03")
     with pytest.raises(DomainError):
-        services.start(story.session, actor=story.actor, initiative_id=story.initiative.id)
+        services.start_initiative(
+            story.session, actor=story.actor, initiative_id=story.initiative.id
+        )
     (clause,) = story.decide(cancel, DecisionKind.REJECT, reasons="Insatsen behövs.")
     assert clause.startswith("avslå ansökan från Medlefors folkhögskola om ändring av insatsen")
     letters.send_letter(story.session, actor=story.actor, application_id=cancel.id)
@@ -357,9 +365,11 @@ def test_a_change_that_is_refused_or_declined_leaves_all_as_it_was(story, outbox
     assert any("Insatsen fortsätter som förut" in one.body for one in outbox())
 
     initiative = story.initiative
-    line = payments.account(story.session, initiative).of(2017)[0]
-    entry = Adjusting(story.actor, initiative, payments.version(story.session, initiative), "")
-    release(story.session, entry, amounts={line.key: 10_000 * KR})
+    line = payments.get_account(story.session, initiative).list_year_lines(2017)[0]
+    entry = Adjustment(
+        story.actor, initiative, payments.get_account_version(story.session, initiative), ""
+    )
+    release_to_frame(story.session, entry, amounts={line.key: 10_000 * KR})
     assert story.frame == FIRST | {2017: 140_000}
     rows = rows_of(story.office.get("/ansokningar/ram"))
     assert "Oanvänt och återfört till ramen −10 000 kr" in rows
@@ -374,7 +384,9 @@ def test_rule_frame_a_referral_is_told_and_a_declined_grant_gives_its_room_back(
     assert "återremittera ärendet för att beskriva målgruppen" in story.owner.get(here).words
     assert story.owner.post(f"{here}/avsta", data={"reason": "Nej."}).status_code == 422
     letters.send_letter(story.session, **own)
-    advance(story.session, story.actor, made, ApplicationEvent.MAKE_READY, "gick vidare")
+    advance_application(
+        story.session, story.actor, made, ApplicationEvent.MAKE_READY, "gick vidare"
+    )
     story.decide(made)
     assert "Läs beslutet" not in story.owner.get(here).words  # only the referral has been sent
     with pytest.raises(DomainError, match=r"agreement\.no_initiative"):
@@ -395,7 +407,9 @@ def test_rule_frame_a_referral_is_told_and_a_declined_grant_gives_its_room_back(
     (mail,) = (one for one in outbox() if one.heading == "Ni har avstått: Vägen vidare")
     assert mail.attachments[0]["filename"] == "Anmälan om avstående Vägen vidare.docx"
     assert (
-        after_decision.without_letter(story.session) == after_decision.to_agree(story.session) == []
+        after_decision.list_awaiting_letter(story.session)
+        == after_decision.list_awaiting_agreement(story.session)
+        == []
     )
     with pytest.raises(DomainError, match=r"change\.declined"):
         agreement_services.begin_agreement(story.session, **own)
@@ -419,7 +433,7 @@ def test_a_declined_grant_is_told_to_the_board_once(applied):
     assert board.clauses_of(session, meeting, made.case_id) == (
         "lägga meddelandet till handlingarna",
     )
-    assert (declined_unnoted(session), story.frame, made.outcome) == ([], {}, "granted")
+    assert (list_unnoted_declined_grants(session), story.frame, made.outcome) == ([], {}, "granted")
     assert "Sökanden har avstått" in story.office.get(f"/ansokningar/{made.id}").words
 
 
@@ -441,10 +455,10 @@ def test_the_agreement_has_the_lines_of_the_paragraph_and_needs_its_initiative(s
     row = agreement_services.begin_agreement(
         story.session, actor=story.actor, application_id=made.id
     )
-    row.budget = agreement_queries.agreement(story.session, story.first.id).budget
+    row.budget = agreement_queries.find_agreement(story.session, story.first.id).budget
     page = story.office.get(f"/ansokningar/{made.id}/overenskommelse")
     assert "Tolk 2018 ska vara 40 000 kr" in plain(page.words)
 
     made.extends_id = board.ready(story.session, story.world).id  # as after an import
     with pytest.raises(DomainError, match=r"agreement\.no_initiative"):
-        agreement_services.usual_terms(story.session, made)
+        agreement_services.build_default_terms(story.session, made)

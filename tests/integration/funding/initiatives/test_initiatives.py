@@ -15,7 +15,7 @@ from app.decisions.public_minutes.domain import Kind, Verdict
 from app.funding.agreements import services as agreement_services
 from app.funding.agreements.domain import SignedAgreement, SignedBy
 from app.funding.agreements.models import Agreement
-from app.funding.agreements.services import terms_of
+from app.funding.agreements.services import read_terms
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationKind, InitiativeDirection
 from app.funding.applications.models import Application
@@ -23,7 +23,7 @@ from app.funding.initiatives import queries, services
 from app.funding.initiatives.domain import InitiativeState
 from app.funding.initiatives.models import Initiative
 from app.funding.ledger.domain import Measure
-from app.funding.ledger.queries import read_initiative, total_granted
+from app.funding.ledger.queries import read_initiative, sum_granted
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
 from app.meetings.agenda.models import Meeting
@@ -50,7 +50,7 @@ def agreed(session, world, clock, application: Application) -> Agreement:
 def signed(session, world, application: Application) -> Agreement:
     actor, own = cycle.office(world), {"application_id": application.id}
     row = agreement_services.begin_agreement(session, actor=actor, **own)
-    terms = terms_of(row)
+    terms = read_terms(row)
     values = {name: getattr(terms, name) for name in ("budget", "reports", "payments", "terms")}
     agreement_services.save_agreement(
         session,
@@ -96,7 +96,7 @@ def test_rule_agr_a_signed_agreement_begins_the_initiative(db_session, initiativ
     """Rule AGR."""
     assert initiative.state is InitiativeState.AGREED
     assert (initiative.name, initiative.owner) == ("Vägen vidare", "Medlefors folkhögskola")
-    assert total_granted(db_session, initiative) == 60_000_000
+    assert sum_granted(db_session, initiative) == 60_000_000
     assert initiative.ends_on == date(2020, 3, 31)
     assert initiative.goals[0]["target"] == "40 procent"
 
@@ -150,7 +150,7 @@ def test_the_same_signature_twice_begins_one_initiative(db_session, world, initi
     signed = SignedAgreement(
         initiative.agreement_id, initiative.application_id, initiative.agreement_signed_on
     )
-    services.begin_or_extend(db_session, cycle.office(world), signed)
+    services.on_agreement_signed(db_session, cycle.office(world), signed)
     assert len(db_session.scalars(select(Initiative)).all()) == 1
 
 
@@ -158,11 +158,11 @@ def test_rule_agr_it_starts_on_its_day_and_ends(db_session, world, initiative, c
     """Rule AGR."""
     actor = cycle.office(world)
     with pytest.raises(DomainError) as refusal:
-        services.start(db_session, actor=actor, initiative_id=initiative.id)
+        services.start_initiative(db_session, actor=actor, initiative_id=initiative.id)
     assert refusal.value.details["reasons"] == ["initiative.too_early"]
     clock.stop("2017-04-03T08:00")
-    services.start(db_session, actor=actor, initiative_id=initiative.id)
-    services.end(db_session, actor=actor, initiative_id=initiative.id)
+    services.start_initiative(db_session, actor=actor, initiative_id=initiative.id)
+    services.end_initiative(db_session, actor=actor, initiative_id=initiative.id)
     assert initiative.state is InitiativeState.ENDED
 
 
@@ -181,7 +181,7 @@ def test_a_granted_extension_adds_to_the_same_initiative(db_session, world, init
     board.attested(db_session, world, meeting)
     agreed(db_session, world, clock, application)
     assert len(db_session.scalars(select(Initiative)).all()) == 1
-    assert (initiative.ends_on, total_granted(db_session, initiative)) == (
+    assert (initiative.ends_on, sum_granted(db_session, initiative)) == (
         date(2021, 3, 31),
         70_000_000,
     )
@@ -192,8 +192,8 @@ def test_a_granted_extension_adds_to_the_same_initiative(db_session, world, init
         2020: 20_000_000,
         2021: 5_000_000,
     }
-    assert queries.initiative_of(db_session, application.id) is initiative
-    assert [row.granted_ore for row in queries.grants(db_session, initiative)] == [
+    assert queries.find_initiative_for_application(db_session, application.id) is initiative
+    assert [row.granted_ore for row in queries.list_grants(db_session, initiative)] == [
         60_000_000,
         10_000_000,
     ]
@@ -215,7 +215,7 @@ def test_more_time_without_money_goes_all_the_way(
         db_session, world, answers=answers, extends_id=initiative.application_id
     )
     before = [
-        report.due_on for report in queries.grants(db_session, initiative)[0].agreement.reports
+        report.due_on for report in queries.list_grants(db_session, initiative)[0].agreement.reports
     ]
     clock.stop("2019-10-01T12:00")
     _seat_the_board_on(db_session, world)
@@ -227,7 +227,7 @@ def test_more_time_without_money_goes_all_the_way(
     board.attested(db_session, world, meeting)
     agreement = agreed(db_session, world, clock, application)
 
-    assert (initiative.ends_on, total_granted(db_session, initiative)) == (
+    assert (initiative.ends_on, sum_granted(db_session, initiative)) == (
         date(2021, 3, 31),
         60_000_000,
     )
@@ -235,11 +235,13 @@ def test_more_time_without_money_goes_all_the_way(
     assert added == [date(2020, 8, 15), date(2021, 1, 15), date(2021, 5, 30)]
     assert not set(added) & set(before)
 
-    in_effect = queries.report_days(db_session, initiative)
+    in_effect = queries.list_initiative_report_days(db_session, initiative)
     assert [one.due_on for one in in_effect] == [*before[:-1], *added]  # one final report only
     assert [one.due_on for one in in_effect if one.final] == [date(2021, 5, 30)]
-    assert sum(one.ore for one in queries.planned_payments(db_session, initiative)) == 60_000_000
-    lines = queries.granted_lines(db_session, initiative)
+    assert (
+        sum(one.ore for one in queries.list_planned_payments(db_session, initiative)) == 60_000_000
+    )
+    lines = queries.list_granted_lines(db_session, initiative)
     assert sum(one.ore for one in lines) == 60_000_000
 
 
@@ -282,7 +284,7 @@ def test_rule_type_an_extension_keeps_the_direction(db_session, world, initiativ
     application = _extension(db_session, world, initiative, direction="structural")
     signed = _signed(db_session, world, application)
     with pytest.raises(DomainError, match=r"initiative\.other_direction"):
-        services.begin_or_extend(db_session, cycle.office(world), signed)
+        services.on_agreement_signed(db_session, cycle.office(world), signed)
 
 
 def test_an_extension_of_nothing_is_refused(db_session, world):
@@ -293,12 +295,12 @@ def test_an_extension_of_nothing_is_refused(db_session, world):
         answers=full_answers(initiative={"kind": "extension"}),
         extends_id=first.id,
     )
-    assert [one.id for one in application_queries.chain(db_session, second)] == [
+    assert [one.id for one in application_queries.list_application_chain(db_session, second)] == [
         second.id,
         first.id,
     ]
     with pytest.raises(DomainError, match=r"agreement\.no_initiative"):
-        services.begin_or_extend(
+        services.on_agreement_signed(
             db_session, cycle.office(world), _signed(db_session, world, second)
         )
 
@@ -307,7 +309,7 @@ def test_an_application_without_period_begins_nothing(db_session, world):
     application = board.ready(db_session, world)
     application.starts_on = application.ends_on = None
     with pytest.raises(DomainError, match=r"initiative\.incomplete"):
-        services.begin_or_extend(
+        services.on_agreement_signed(
             db_session, cycle.office(world), _signed(db_session, world, application)
         )
     assert application.kind is ApplicationKind.ESF
@@ -365,7 +367,7 @@ def test_everybody_follows_an_initiative_unless_it_is_confidential(client, initi
 
 
 def _owner(session, initiative) -> Person:
-    (person,) = queries.owners(session, initiative)
+    (person,) = queries.list_owner_people(session, initiative)
     return person
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.funding.payments import queries
-from app.funding.payments.domain import Asked
+from app.funding.payments.domain import RequestContent
 from app.funding.payments.services import requesting
 from app.funding.rulings.queries import frame as frame_queries
 from tests.factories.economy import KR, RENT, STAFF, financed
@@ -35,17 +35,17 @@ class Desk:
     def row(self):
         """The initiative's first listed payment request, freshly loaded."""
         self.session.expire_all()
-        return queries.requests(self.session, self.found)[0]
+        return queries.list_requests(self.session, self.found)[0]
 
     @property
     def money(self):
         self.session.expire_all()
-        return queries.account(self.session, self.found)
+        return queries.get_account(self.session, self.found)
 
     @property
     def frame(self) -> int:
         """Kronor of the 2017 frame that are committed by decisions."""
-        return frame_queries.frame_facts(self.session).decided[2017] // KR
+        return frame_queries.load_frame_facts(self.session).decided[2017] // KR
 
     def fill(self, client, address, staff=None, rent=None, **typed):
         lines = {STAFF.field: staff, RENT.field: rent}
@@ -76,17 +76,24 @@ class Desk:
     def checked(self, staff=40_000, rent=10_000, purpose="Löner och hyra", uploads=()):
         """Prepare a request that is sent and checked; tests of these steps use the pages."""
         session, owner = self.session, self.actors[self.owner]
-        giro = queries.payee(session, self.found).giros[0].split()
-        asked = Asked({STAFF: staff * KR, RENT: rent * KR}, purpose, *giro, "Gunvor Hedlund")
-        row = requesting.save(
-            session, actor=owner, found=self.found, version=0, asked=asked, uploads=uploads
+        giro = queries.load_payee(session, self.found).giros[0].split()
+        asked = RequestContent(
+            {STAFF: staff * KR, RENT: rent * KR}, purpose, *giro, "Gunvor Hedlund"
         )
-        self.does(requesting.send, self.owner, row)
-        self.does(requesting.check, self.clerk, row)
+        row = requesting.save_request(
+            session,
+            actor=owner,
+            initiative=self.found,
+            version=0,
+            content_entered=asked,
+            uploads=uploads,
+        )
+        self.does(requesting.submit_request, self.owner, row)
+        self.does(requesting.mark_request_checked, self.clerk, row)
         return row
 
     def approved(self, **values):
-        self.does(requesting.approve, self.director, self.checked(**values))
+        self.does(requesting.approve_request, self.director, self.checked(**values))
 
     def does(self, act, client, row):
         """Call a payment request service as the browser's user and commit."""

@@ -10,7 +10,7 @@ from app.decisions.matters.services import lifecycle
 from app.funding.agreements import services
 from app.funding.applying.services import drafts
 from app.funding.payments import queries
-from app.funding.payments.domain import Asked
+from app.funding.payments.domain import RequestContent
 from app.funding.payments.domain.account import Key
 from app.funding.payments.services import adjusting, requesting
 from app.funding.rulings import queries as ruling_queries
@@ -34,19 +34,21 @@ def story(db_session, clock, new_client, sign_in) -> Story:
 def checked(story, kronor):
     owner, asked = (
         actor_for(story.user),
-        Asked({LINE: kronor * KR}, "Lön", "Bankgiro", "670-6600", "Bo"),
+        RequestContent({LINE: kronor * KR}, "Lön", "Bankgiro", "670-6600", "Bo"),
     )
-    row = requesting.save(
-        story.session, actor=owner, found=story.initiative, version=0, asked=asked
+    row = requesting.save_request(
+        story.session, actor=owner, initiative=story.initiative, version=0, content_entered=asked
     )
-    requesting.send(story.session, actor=owner, row=row, version=row.version_id)
-    requesting.check(story.session, actor=story.actor, row=row, version=row.version_id)
+    requesting.submit_request(story.session, actor=owner, row=row, version=row.version_id)
+    requesting.mark_request_checked(
+        story.session, actor=story.actor, row=row, version=row.version_id
+    )
     return row
 
 
 def approve(story, row):
     chair = actor_for(story.world.chair)
-    requesting.approve(story.session, actor=chair, row=row, version=row.version_id)
+    requesting.approve_request(story.session, actor=chair, row=row, version=row.version_id)
     return row
 
 
@@ -62,14 +64,17 @@ def test_rule_pay_a_lowered_line_holds_payments_from_the_attested_paragraph(stor
     assert "mer än de 10 000 kr" in story.office.get(second.place).words
     assert requesting.can_be_listed(story.session, first)
     (year, *_) = queries.list_year_accounts(
-        story.session, story.initiative, queries.account(story.session, story.initiative)
+        story.session, story.initiative, queries.get_account(story.session, story.initiative)
     )
     assert year.granted == year.unsigned + year.returned + year.paid + year.approved + year.free
     assert year.unsigned > 0
     story.agree(change)
-    account = queries.account(story.session, story.initiative)
+    account = queries.get_account(story.session, story.initiative)
     assert queries.list_year_accounts(story.session, story.initiative, account)[0].unsigned == 0
-    assert queries.account(story.session, story.initiative).left_in(2017) == 50_000 * KR
+    assert (
+        queries.get_account(story.session, story.initiative).compute_requestable(2017)
+        == 50_000 * KR
+    )
 
 
 def test_rule_pay_a_change_is_not_signed_below_what_has_been_approved(story):
@@ -79,7 +84,9 @@ def test_rule_pay_a_change_is_not_signed_below_what_has_been_approved(story):
     assert not requesting.can_be_listed(story.session, row)
     with pytest.raises(DomainError, match="paid"):
         story.offer(change)
-    requesting.stop(story.session, actor=story.actor, row=row, version=row.version_id, note="Nej")
+    requesting.stop_payment(
+        story.session, actor=story.actor, row=row, version=row.version_id, note="Nej"
+    )
     services.offer_agreement(story.session, actor=story.actor, application_id=change.id)
     assert story.sign(change).status_code == 303
     assert "0 kr finns kvar" in story.owner.get(f"/insatser/{row.initiative_id}/pengar").words
@@ -122,7 +129,7 @@ def test_the_former_owners_request_stays_hers_and_its_account_is_not_suggested(s
     story.sign_in(story.office, story.world.chair)
     assert "insatsägare är nu Älvby kommun" in story.office.get(row.place).words
     approve(story, row)
-    assert queries.payee(story.session, story.initiative).giros == ("Bankgiro 902-0900",)
+    assert queries.load_payee(story.session, story.initiative).giros == ("Bankgiro 902-0900",)
 
     assert "Rekvisition 1" in story.owner.get(f"/ansokningar/{change.id}").words
     assert "Lön" in story.owner.get(row.place).words
@@ -141,16 +148,16 @@ def test_the_former_owners_request_stays_hers_and_its_account_is_not_suggested(s
 def test_an_early_end_overrules_the_office_and_has_an_advance_claimed(story):
     session, found = story.session, story.initiative
     for version, year in enumerate((2018, 2020)):
-        entry = adjusting.Adjusting(story.actor, found, version, "Behövs inte")
-        adjusting.release(session, entry, amounts={LINE._replace(year=year): 10_000 * KR})
+        entry = adjusting.Adjustment(story.actor, found, version, "Behövs inte")
+        adjusting.release_to_frame(session, entry, amounts={LINE._replace(year=year): 10_000 * KR})
     story.run("2019-02-01")
     assert "Rekvirera upp till" not in story.owner.get(f"/insatser/{found.id}").words
     assert "registrera dem först" in story.office.get(f"/insatser/{found.id}/pengar").words
     amounts = {"ore_2019_1": "75 000", "ore_2020_1": "0"}
     change = story.send(story.write("end", amounts, ends_on="2019-06-30"))
-    entry = adjusting.Adjusting(story.actor, found, 2, "A1")
+    entry = adjusting.Adjustment(story.actor, found, 2, "A1")
     advance = {LINE._replace(year=2019): 100_000 * KR}
-    adjusting.enter_earlier(session, entry, amounts=advance, day=found.starts_on)
+    adjusting.record_earlier_payment(session, entry, amounts=advance, day=found.starts_on)
     story.decide(change)
     assert story.frame == {2017: 150_000, 2018: 140_000, 2019: 75_000}
     assert "Klubba lät styrelsens beslut" in story.office.get(f"/insatser/{found.id}").words
@@ -168,13 +175,13 @@ def test_an_advance_follows_the_boards_move_between_lines(story, topic, more):
     change = story.send(story.write(topic, amounts))
 
     story.decide(change)
-    assert queries.account(session, found).owed == 0
+    assert queries.get_account(session, found).owed == 0
     story.agree(change)
 
-    money = queries.account(session, found)
-    paid = {one.key.text: one.paid // KR for one in money.of(2017)}
+    money = queries.get_account(session, found)
+    paid = {one.key.text: one.paid // KR for one in money.list_year_lines(2017)}
     assert paid == {"Medfinansiering": 110_000, "Tolk": 40_000}
-    assert (money.owed, money.left_in(2017)) == (0, more * KR)
+    assert (money.owed, money.compute_requestable(2017)) == (0, more * KR)
     assert "Tolk" in story.office.get(f"/insatser/{found.id}/pengar").words
 
 
@@ -182,8 +189,10 @@ def test_rule_move_what_is_moved_while_a_change_waits_is_in_its_agreement(story)
     session, found, tolk = story.session, story.initiative, Key("Tolk", 2017)
 
     def move():
-        entry = adjusting.Adjusting(story.actor, found, queries.version(session, found), "Samtal")
-        adjusting.move(session, entry, source=LINE, target=tolk, ore=2_000 * KR)
+        entry = adjusting.Adjustment(
+            story.actor, found, queries.get_account_version(session, found), "Samtal"
+        )
+        adjusting.move_between_lines(session, entry, source=LINE, target=tolk, ore=2_000 * KR)
 
     move()
     change = story.send(story.write("time", ends_on="2020-12-31"))
@@ -197,23 +206,23 @@ def test_rule_move_what_is_moved_while_a_change_waits_is_in_its_agreement(story)
     text = word_text(story.office.get(f"/ansokningar/{change.id}/overenskommelse/word"))
     assert "2 000 kr från Medfinansiering 2017 och 2 000 kr till Tolk 2017" in text
     assert "146 000 kr" in text
-    line = queries.account(session, found).line(tolk)
+    line = queries.get_account(session, found).get_line(tolk)
     assert (line.agreed, line.moved) == (4_000 * KR, 0)
-    assert queries.strikable(session, found) == {}
+    assert queries.map_voidable_entries(session, found) == {}
 
 
 @pytest.mark.both_databases
 def test_rule_frame_a_preview_counts_money_that_is_back_already_once(story):
     session, found = story.session, story.initiative
-    entry = adjusting.Adjusting(story.actor, found, 0, "Behövs inte")
-    adjusting.release(session, entry, amounts={LINE._replace(year=2020): 10_000 * KR})
+    entry = adjusting.Adjustment(story.actor, found, 0, "Behövs inte")
+    adjusting.release_to_frame(session, entry, amounts={LINE._replace(year=2020): 10_000 * KR})
     story.run("2019-02-01")
     change = story.send(story.write("end", {"ore_2020_1": "0"}, ends_on="2019-12-31"))
     board.propose(session, story.world, change)
-    ruling = ruling_queries.ruling_of(ruling_queries.proposal(session, change.id))
+    ruling = ruling_queries.read_ruling(ruling_queries.find_proposal(session, change.id))
 
-    facts = frame_queries.frame_facts(session, application=change, ruling=ruling)
+    facts = frame_queries.load_frame_facts(session, application=change, ruling=ruling)
     assert (facts.decided[2020], facts.here) == (140_000 * KR, {2020: -140_000 * KR})
     meeting = create_meeting(session, story.world, held_on=date(2019, 2, 20))
     lifecycle.call_up_matter(session, story.actor, change.case_id, meeting.id)
-    assert frame_queries.frame_facts(session).on_agenda == {2020: -140_000 * KR}
+    assert frame_queries.load_frame_facts(session).on_agenda == {2020: -140_000 * KR}

@@ -21,7 +21,7 @@ TODAY, GIRO = "2017-04-03", "670-6600"
 
 
 def strike(desk, kind, at=-1) -> str:
-    ids = [one for of, one in queries.strikable(desk.session, desk.found) if of == kind]
+    ids = [one for of, one in queries.map_voidable_entries(desk.session, desk.found) if of == kind]
     page = f"stryk/{kind}/{ids[at]}"
     told = desk.enter(page)
     return (
@@ -46,7 +46,7 @@ def test_rule_move_small_moves_add_up_to_the_limit(desk):
     desk.approved(staff=0, rent=25_000)
     assert "är makulerad" in strike(desk, "andring")
     assert "bygger på den" in strike(desk, "andring")
-    assert queries.committed_by_line(desk.session, desk.found) == {RENT: 25_000 * KR}
+    assert queries.map_committed_by_line(desk.session, desk.found) == {RENT: 25_000 * KR}
 
 
 def test_rule_back_unused_money_is_claimed_and_the_frame_gets_its_room(desk, outbox):
@@ -57,9 +57,9 @@ def test_rule_back_unused_money_is_claimed_and_the_frame_gets_its_room(desk, out
     assert "Slutreglera Vägen vidare" in desk.clerk.get(desk.home).words
     assert "10 000 kr ska betalas tillbaka" in desk.enter("slutreglera", giro=GIRO)
     assert "Slutreglera" not in desk.clerk.get(desk.home).words
-    entry = adjusting.Adjusting(desk.actors[desk.clerk], desk.found, 3, "")
+    entry = adjusting.Adjustment(desk.actors[desk.clerk], desk.found, 3, "")
     with pytest.raises(DomainError, match="not_final"):
-        adjusting.settle(desk.session, entry, claim=None)
+        adjusting.settle_initiative(desk.session, entry, claim=None)
     assert desk.frame == 80_000
     desk.on("2018-03-12")
     desk.enter("aterbetalning", staff="4 000", day="2018-03-12")
@@ -102,7 +102,7 @@ def test_a_listed_payment_that_the_final_report_does_not_bear_is_held(desk):
     assert "är inte betald" in desk.enter("slutreglera")
     desk.step(desk.clerk, "pay", day=TODAY)
     assert "10 000 kr mer har betalats ut" in desk.enter("slutreglera?utan-krav=1")
-    assert (desk.frame, queries.claims(desk.session)) == (50_000, [])
+    assert (desk.frame, queries.list_outstanding_claims(desk.session)) == (50_000, [])
 
 
 def test_rule_move_an_unused_advance_follows_to_the_cost_that_needed_it(desk):
@@ -112,7 +112,10 @@ def test_rule_move_an_unused_advance_follows_to_the_cost_that_needed_it(desk):
     moved = desk.enter("omfordela", amount="6 000", source=RENT.field, target=STAFF.field)
     assert "Återkravet är på 8 000 kr, men enligt slutrapporten ska 2 000 kr" in moved
     assert [one.paid // KR for one in desk.money.lines] == [86_000, 14_000]
-    assert queries.moved_by_line(desk.session, desk.found) == {STAFF: 6_000 * KR, RENT: -6_000 * KR}
+    assert queries.map_moved_by_line(desk.session, desk.found) == {
+        STAFF: 6_000 * KR,
+        RENT: -6_000 * KR,
+    }
     strike(desk, "andring")
     assert [one.paid // KR for one in desk.money.lines] == [80_000, 20_000]
 
@@ -129,7 +132,7 @@ def test_rule_back_a_settlement_ends_in_one_sum(desk, outbox, rent, net, claimed
 
     desk.enter("slutreglera", giro=GIRO)
 
-    assert sum(one.ore for one in queries.claims(desk.session)) == claimed * KR
+    assert sum(one.ore for one in queries.list_outstanding_claims(desk.session)) == claimed * KR
     assert (desk.money.paid, desk.money.left, desk.frame) == (80_000 * KR, 0, 80_000)
     assert "har räknats av" in " ".join(outbox()[-1].body.split())
 
@@ -145,7 +148,7 @@ def test_rule_back_what_is_left_after_the_set_off_can_be_requested(desk):
 @pytest.mark.both_databases
 def test_rule_pay_a_payment_is_struck_by_two(desk, outbox):
     desk.enter("tidigare", staff="70 000", day=TODAY)
-    (entry,) = queries.payments(desk.session, desk.found)
+    (entry,) = queries.list_payments(desk.session, desk.found)
     page = f"{desk.home}/pengar/stryk/betalning/{entry.id}"
     assert desk.chair.get(page).status_code == 403
 
@@ -157,9 +160,9 @@ def test_rule_pay_a_payment_is_struck_by_two(desk, outbox):
     assert "Posten står kvar" in desk.fill(desk.director, page, do="keep").words
 
     desk.fill(desk.clerk, page, note="Fel insats")
-    own = adjusting.Adjusting(desk.actors[desk.owner], desk.found, 4, "")
+    own = adjusting.Adjustment(desk.actors[desk.owner], desk.found, 4, "")
     with pytest.raises(DomainError, match=r"payment\.own"):
-        adjusting.strike(desk.session, own, row=entry)
+        adjusting.void_entry(desk.session, own, row=entry)
     assert "Posten är makulerad" in desk.fill(desk.director, page).words
     assert desk.money.paid == 0
 
@@ -185,9 +188,9 @@ def test_rule_back_nothing_is_settled_while_what_was_paid_is_unknown(desk):
     desk.found.payments_missing = True
     finished(desk, 60_000, 10_000)
     assert desk.clerk.get(f"{desk.home}/pengar/slutreglera").location.endswith("/tidigare")
-    entry = adjusting.Adjusting(desk.actors[desk.clerk], desk.found, 0, "")
+    entry = adjusting.Adjustment(desk.actors[desk.clerk], desk.found, 0, "")
     with pytest.raises(DomainError, match="unknown"):
-        adjusting.settle(desk.session, entry, claim=None)
+        adjusting.settle_initiative(desk.session, entry, claim=None)
 
 
 @pytest.mark.parametrize(
@@ -209,7 +212,7 @@ def test_rule_pay_an_approval_tells_who_has_helped_with_the_login(desk, password
 def test_a_report_leaves_out_what_has_gone_back_to_the_frame(desk):
     desk.enter("aterfor", staff="1 000")
 
-    sheet = build_sheet(desk.session, reports.schedule(desk.session, desk.found), 1)
+    sheet = build_sheet(desk.session, reports.get_schedule(desk.session, desk.found), 1)
 
     lines = {one.text: one.ore for one in sheet.granted}
     assert lines == {"Personal": 79_000 * KR, "Lokal": 20_000 * KR}

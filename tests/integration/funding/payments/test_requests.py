@@ -230,22 +230,25 @@ def test_rule_pay_clicks_at_once_pay_once(app, desk):
 
     def approve(session):
         row = session.get_one(PaymentRequest, row_id)
-        requesting.approve(session, actor=actor, row=row, version=version)
+        requesting.approve_request(session, actor=actor, row=row, version=version)
 
     def release(session):
-        entry = adjusting.Adjusting(
+        entry = adjusting.Adjustment(
             actor, session.get_one(PaymentRequest, row_id).initiative, 0, "Klart"
         )
-        adjusting.release(session, entry, amounts={RENT: 10_000 * KR})
+        adjusting.release_to_frame(session, entry, amounts={RENT: 10_000 * KR})
 
     for act, code in (
         (approve, "payment.changed"),
         (release, "payment.changed"),
-        (lambda session: requesting.make_list(session, actor=actor), "payment.none_to_list"),
+        (
+            lambda session: requesting.create_payment_list(session, actor=actor),
+            "payment.none_to_list",
+        ),
     ):
         assert list(map(str, at_once(app, act))) == [code, code]
     assert [one.free for one in desk.money.lines] == [0, 0]
-    assert len(queries.payment_lists(desk.session, 2017)) == 1
+    assert len(queries.list_payment_lists(desk.session, 2017)) == 1
 
 
 @pytest.mark.both_databases
@@ -264,7 +267,7 @@ def test_rule_pay_the_database_refuses_the_same_person_and_later_changes(desk):
 
 
 def test_the_approver_hears_of_a_final_report_and_of_her_own_organisation(desk):
-    desk.found.owner = queries.presidium(desk.session)[0].member_organisation
+    desk.found.owner = queries.list_presidium(desk.session)[0].member_organisation
     desk.on("2018-02-01")
     desk.write(giro="670-6600", signatory="Bo Ek")
     desk.step(desk.owner, "send")

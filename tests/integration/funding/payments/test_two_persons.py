@@ -15,7 +15,7 @@ from app.association.organisation import services as organisation
 from app.association.organisation.models import Seat
 from app.association.organisation.queries import list_person_seats
 from app.funding.approvers import queries, services
-from app.funding.payments.domain import Asked, RequestState
+from app.funding.payments.domain import RequestContent, RequestState
 from app.funding.payments.services import requesting
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError
@@ -56,12 +56,17 @@ def confirm(desk, confirmer, candidate, **typed):
 
 
 def type_new_account(desk, typist):
-    asked = Asked({STAFF: 40_000 * KR}, "Löner", "Bankgiro", "5050-1055", "Gunvor Hedlund")
+    asked = RequestContent({STAFF: 40_000 * KR}, "Löner", "Bankgiro", "5050-1055", "Gunvor Hedlund")
     actor, uploads = desk.actors[typist], [("Faktura.csv", b"a;b")]
-    row = requesting.save(
-        desk.session, actor=actor, found=desk.found, version=0, asked=asked, uploads=uploads
+    row = requesting.save_request(
+        desk.session,
+        actor=actor,
+        initiative=desk.found,
+        version=0,
+        content_entered=asked,
+        uploads=uploads,
     )
-    desk.does(requesting.send, typist, row)
+    desk.does(requesting.submit_request, typist, row)
 
 
 def test_a_new_login_approves_only_after_a_third_person_has_confirmed_it(desk, give_login, outbox):

@@ -30,7 +30,7 @@ def member(world: World, index: int) -> Actor:
 def in_preparation(session: Session, world: World, **values: Any) -> Application:
     """Create an application and assign it to the preparation group."""
     made = create_application(session, state=ApplicationState.REGISTERED)
-    rounds.assign(
+    rounds.assign_to_group(
         session, actor=office(world), application_id=made.id, body_id=world.group.id, **values
     )
     session.flush()
@@ -41,7 +41,7 @@ def standing(session: Session, application: Application) -> Preparation:
     """Reload and return the application's latest preparation round."""
     session.flush()
     session.expire_all()  # a browser may have written
-    found = queries.standing(session, application.id)
+    found = queries.find_latest_round(session, application.id)
     assert found is not None
     return found
 

@@ -104,7 +104,7 @@ def test_a_case_that_leaves_the_agenda_is_ready_for_the_board_again(
     meeting = board.placed(db_session, world, application)
     leave(db_session, world, application, meeting)
     assert application.state is ApplicationState.READY_FOR_BOARD
-    assert queries.proposal(db_session, application.id).meeting_on is None
+    assert queries.find_proposal(db_session, application.id).meeting_on is None
     assert application.outcome is None
 
 
@@ -127,7 +127,7 @@ def test_a_case_that_is_put_back_is_on_the_agenda_again(db_session, world, appli
     )
 
     assert application.state is ApplicationState.ON_AGENDA
-    assert queries.proposal(db_session, application.id).meeting_on == meeting.held_on
+    assert queries.find_proposal(db_session, application.id).meeting_on == meeting.held_on
 
 
 def test_once_the_meeting_has_begun_only_the_minutes_can_let_the_case_go(
@@ -164,7 +164,7 @@ def test_a_cancelled_meeting_that_is_held_after_all_has_its_cases_back(
     planning.reinstate_meeting(db_session, actor=cycle.office(world), meeting=meeting)
 
     assert application.state is ApplicationState.ON_AGENDA
-    assert queries.proposal(db_session, application.id).meeting_on == meeting.held_on
+    assert queries.find_proposal(db_session, application.id).meeting_on == meeting.held_on
 
 
 def test_a_case_that_another_meeting_has_taken_up_stays_there(db_session, world, application):
@@ -175,6 +175,6 @@ def test_a_case_that_another_meeting_has_taken_up_stays_there(db_session, world,
 
     planning.reinstate_meeting(db_session, actor=cycle.office(world), meeting=meeting)
 
-    standing = proposals.standing_on(db_session, application)
+    standing = proposals.list_meetings_with_case(db_session, application)
     assert [one.meeting_id for one in standing] == [other.id]
     assert application.state is ApplicationState.ON_AGENDA

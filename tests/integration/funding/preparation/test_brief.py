@@ -13,7 +13,7 @@ from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState, DecisionKind, Stance
 from app.funding.applications.models import Preparation
 from app.funding.preparation import queries
-from app.funding.preparation.documents import brief_context, position_clause
+from app.funding.preparation.documents import build_brief_context, format_position_clause
 from app.funding.preparation.services import briefs
 from app.funding.rulings.domain import Stage
 from app.funding.rulings.models import ApplicationDecision, FundFrame
@@ -56,7 +56,7 @@ def test_the_brief_holds_the_opinions_and_is_made_anew_only_when_something_chang
     later = briefs.make_brief(db_session, actor=office(world), application_id=application.id)
     db_session.flush()
     assert (later.document_id, later.number) == (made.document_id, 2)
-    assert queries.stored_brief(db_session, application.case_id) is later
+    assert queries.find_stored_brief(db_session, application.case_id) is later
 
 
 def test_what_the_board_decided_on_stays_as_it_was(db_session, world):
@@ -67,7 +67,7 @@ def test_what_the_board_decided_on_stays_as_it_was(db_session, world):
     db_session.flush()
 
     assert briefs.make_brief(db_session, **act) is made
-    assert briefs.brief(db_session, application) == made.data
+    assert briefs.build_brief(db_session, application) == made.data
 
 
 def test_the_brief_of_what_was_never_prepared_says_so(db_session, world):
@@ -118,7 +118,7 @@ def test_rule_frame_all_columns_of_the_brief_have_one_basis(db_session, world):
     application = board.ready(db_session, world)
 
     def money():
-        row = briefs.brief(db_session, application)["ram"][0]
+        row = briefs.build_brief(db_session, application)["ram"][0]
         return [row[name].replace("\u00a0", " ") for name in ("ram", "kvar", "efter")]
 
     expected = ["5 000 000 kr", "4 999 300 kr", "4 849 300 kr"]
@@ -146,7 +146,7 @@ def test_rule_frame_all_columns_of_the_brief_have_one_basis(db_session, world):
 )
 def test_where_a_group_stands_reads_as_a_clause_and_as_a_sentence(stance, ore, clause, sentence):
     found = Preparation(body=Body(name="LSG"), position=stance, position_ore=ore)
-    assert clause in position_clause(found, "Vägen vidare").replace("\u00a0", " ")
+    assert clause in format_position_clause(found, "Vägen vidare").replace("\u00a0", " ")
     assert sentence in found.sentence.replace("\u00a0", " ")
 
 
@@ -154,6 +154,6 @@ def test_a_brief_without_answers_leaves_out_what_is_not_known(db_session, world)
     application = create_application(
         db_session, state=ApplicationState.REGISTERED, answers={"initiative": {"name": "Tom"}}
     )
-    context = brief_context(db_session, application, frame=(), clauses=())
+    context = build_brief_context(db_session, application, frame=(), clauses=())
     assert [fact["etikett"] for fact in context["uppgifter"]] == ["Gäller", "Sökt belopp"]
     assert (context["belopp"], context["ram"]) == ([], [])

@@ -126,11 +126,11 @@ def test_a_matter_is_taken_up_in_its_own_group_and_off_again(db_session, world, 
     application = treated(db_session, world, meeting)
     found = standing(db_session, application)
     assert found.meets_on == DAY
-    assert queries.addable(db_session, meeting) == []
+    assert queries.list_addable_rounds(db_session, meeting) == []
     values = {"actor": office(world), "preparation_id": found.id}
     opinions.remove_matter(db_session, meeting_id=meeting.id, **values)
     db_session.flush()
-    assert queries.addable(db_session, meeting) == [found]
+    assert queries.list_addable_rounds(db_session, meeting) == [found]
     with pytest.raises(DomainError, match=r"group\.matter_elsewhere"):
         opinions.remove_matter(db_session, meeting_id=meeting.id, **values)
 
@@ -237,13 +237,13 @@ def test_a_meeting_without_matters_gets_a_case_of_its_own_once(db_session, world
     save(db_session, world, meeting)
     made = opinions.make_report(db_session, actor=office(world), meeting_id=meeting.id)
     db_session.flush()
-    cases = queries.cases_with(db_session, made.document_id)
+    cases = queries.list_case_ids_with_document(db_session, made.document_id)
     db_session.expire(meeting)
     opinions.make_report(db_session, actor=office(world), meeting_id=meeting.id)
     db_session.flush()
 
     assert len(cases) == 1
-    assert queries.cases_with(db_session, made.document_id) == cases
+    assert queries.list_case_ids_with_document(db_session, made.document_id) == cases
 
 
 def test_a_report_waits_for_the_meeting_and_for_those_who_were_there(
@@ -257,7 +257,7 @@ def test_a_report_waits_for_the_meeting_and_for_those_who_were_there(
 
 
 def test_what_is_not_there_is_not_found(db_session, world):
-    for missing in (queries.group_meeting, queries.preparation, queries.opinion):
+    for missing in (queries.get_group_meeting, queries.get_round, queries.get_opinion):
         with pytest.raises(NotFound):
             missing(db_session, 999_999)
 

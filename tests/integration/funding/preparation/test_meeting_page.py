@@ -75,7 +75,7 @@ def test_an_old_page_never_overwrites_a_newer_position(
     version = standing(db_session, applications[0]).version_id
     rounds.set_position(db_session, **about, version=version, stance=Stance.GRANT)
     if closed:
-        rounds.close(db_session, **about)
+        rounds.close_round(db_session, **about)
 
     assert client.post(URL, data=values | typed).status_code == status
     assert positions(db_session, applications) == [Stance.GRANT, None]

@@ -10,7 +10,7 @@ from app.decisions.matters.services import lifecycle
 from app.funding.applications.domain import ApplicationState, DecisionKind, Stance
 from app.funding.preparation.services import agenda, rounds
 from app.funding.rulings import queries as rulings
-from app.funding.rulings.domain import Ruling, in_full
+from app.funding.rulings.domain import Ruling, get_full_amounts
 from app.funding.rulings.services import proposals
 from app.kernel.core.errors import DomainError
 from tests.factories.meetings import create_meeting
@@ -32,7 +32,9 @@ def take_position(session, world, application, stance=Stance.GRANT, **values):
 
 
 def propose(session, world, application):
-    ruling = Ruling(DecisionKind.GRANT, in_full(rulings.lines_of(session, application.id)))
+    ruling = Ruling(
+        DecisionKind.GRANT, get_full_amounts(rulings.list_applied_lines(session, application.id))
+    )
     about = {"actor": office(world), "application_id": application.id}
     proposals.save_proposal(session, **about, version=0, wanted=ruling)
 
@@ -53,7 +55,7 @@ def test_each_next_step_leads_on_and_the_agenda_closes_the_preparation(
     assert next_step() == "/forslag"
     propose(db_session, world, application)
     assert next_step() == "/dagordning"
-    assert [row.case_id for row in agenda.waiting(db_session)] == [application.case_id]
+    assert [row.case_id for row in agenda.list_waiting_matters(db_session)] == [application.case_id]
 
     page = client.get(f"{base}/dagordning")
     assert client.post(f"{base}/dagordning", data=page.form()).status_code == 303
@@ -71,7 +73,7 @@ def test_without_a_position_the_agenda_page_leads_to_it(
     page = client.get(f"/ansokningar/{application.id}/dagordning")
     link = page.tree.find(".//a[@class='button button-primary']")
     assert link.get("href") == f"/ansokningar/{application.id}/beredning/stallningstagande"
-    assert not agenda.waiting(db_session)
+    assert not agenda.list_waiting_matters(db_session)
     with pytest.raises(DomainError, match=r"transition\.blocked"):
         agenda.put_on_agenda(
             db_session, actor=office(world), application_id=application.id, meeting_id=meeting.id
@@ -99,7 +101,7 @@ def test_one_press_proposes_the_rejection_that_the_group_stands_for(
 
     client.post(url, data=client.get(url).form() | {"do": "save"})
 
-    saved = rulings.ruling_of(rulings.proposal(db_session, application.id))
+    saved = rulings.read_ruling(rulings.find_proposal(db_session, application.id))
     assert saved == Ruling(DecisionKind.REJECT, reasons="Överlappar annan insats.")
 
 
@@ -140,5 +142,5 @@ def test_nobody_is_waited_for_once_the_preparation_is_closed(
         return [(page.words.count("Väntar"), page.words.count("Inte lämnat")) for page in pages]
 
     assert count_words() == [(4, 0), (4, 0)]
-    rounds.close(db_session, actor=office(world), application_id=application.id)
+    rounds.close_round(db_session, actor=office(world), application_id=application.id)
     assert count_words() == [(0, 4), (0, 4)]

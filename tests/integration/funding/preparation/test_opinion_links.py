@@ -101,13 +101,13 @@ def close_and_reopen(session, world, application):
     about = {"actor": office(world), "application_id": application.id}
     version = standing(session, application).version_id
     rounds.set_position(session, **about, version=version, stance=Stance.GRANT)
-    rounds.close(session, **about)
-    rounds.take_back(session, **about)
+    rounds.close_round(session, **about)
+    rounds.reopen_preparation(session, **about)
 
 
 def begin_new_round(session, world, application):
     about = {"actor": office(world), "application_id": application.id}
-    rounds.assign(session, **about, body_id=world.group.id)
+    rounds.assign_to_group(session, **about, body_id=world.group.id)
 
 
 def end_seat(session, world, _application):
@@ -146,7 +146,9 @@ def test_the_link_ends(client, db_session, world, application, change):
 
 def test_a_marked_application_gets_no_new_link(db_session, world, application):
     mark_case(db_session, world, application)
-    assert rounds.request_again(db_session, actor=office(world), application_id=application.id)
+    assert rounds.resend_opinion_request(
+        db_session, actor=office(world), application_id=application.id
+    )
     assert len(list_links(db_session)) == 1
 
 
@@ -154,7 +156,7 @@ def test_only_its_own_attachments_without_findings_open(client, db_session, worl
     def attach(owner, content):
         about = {"kind": "bilaga", "title": "A", "filename": "a.txt", "media_type": "text/plain"}
         version = files.store(db_session, actor=office(world), content=content, **about)
-        return applications.attach(db_session, office(world), owner, "A", version)
+        return applications.attach_file(db_session, office(world), owner, "A", version)
 
     plain, sensitive = attach(application, b"1"), attach(application, b"2")
     foreign = attach(in_preparation(db_session, world), b"3")

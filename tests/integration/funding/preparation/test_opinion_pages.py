@@ -96,7 +96,9 @@ def test_who_was_asked_is_told_that_another_group_has_the_application(
     other = create_body(db_session, "Utvecklingsgruppen", kind=world.group.kind)
     person = world.group_users[1].person
     create_seat(db_session, person, Role.MEMBER, body=other, member=world.members[0])
-    rounds.assign(db_session, actor=office(world), application_id=application.id, body_id=other.id)
+    rounds.assign_to_group(
+        db_session, actor=office(world), application_id=application.id, body_id=other.id
+    )
     sign_in(client, world.group_users[0])
     page = client.get(page_of(application, "/yttrande"), follow_redirects=True)
     assert "har lämnats till Utvecklingsgruppen" in page.words
@@ -118,7 +120,7 @@ def test_an_opinion_that_is_late_or_too_late_says_so(
         version=found.version_id,
         stance=Stance.GRANT,
     )
-    rounds.close(db_session, actor=office(world), application_id=application.id)
+    rounds.close_round(db_session, actor=office(world), application_id=application.id)
     assert "går inte längre att yttra sig" in client.get(address).words
     assert "Inget yttrande" in client.get("/ansokningar/yttranden").words
 
@@ -287,7 +289,9 @@ def test_rule_k12_recusal_is_suggested_and_declared(client, sign_in, db_session,
         answers=full_answers(parties={"owner": "Älvby kommun"}),
     )
     world.group_users[3].person.organisation = "Medlefors folkhögskola"
-    rounds.assign(db_session, actor=office(world), application_id=made.id, body_id=world.group.id)
+    rounds.assign_to_group(
+        db_session, actor=office(world), application_id=made.id, body_id=world.group.id
+    )
     sign_in(client, world.group_users[3])
     address = page_of(made, "/yttrande")
     page = client.get(address)

@@ -10,7 +10,7 @@ from app.funding.applications import queries as all_queries
 from app.funding.applications.domain import ApplicationState, OpinionState, Stance
 from app.funding.preparation.domain import Ground
 from app.funding.preparation.services import opinions
-from app.funding.preparation.services.opinions import may_see
+from app.funding.preparation.services.opinions import can_see_round_opinions
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.database import audit_log
@@ -258,10 +258,10 @@ def test_rule_prep_the_log_says_that_an_opinion_came_and_not_what_it_says(
 def test_rule_prep_who_sees_what_the_others_said(db_session, world, application):
     answer(db_session, world, application, 0)
     round_ = standing(db_session, application)
-    access = all_queries.access(db_session, application)
+    access = all_queries.load_access(db_session, application)
 
     def sees(actor):
-        return may_see(db_session, actor=actor, access=access, round_=round_)
+        return can_see_round_opinions(db_session, actor=actor, access=access, round_=round_)
 
     assert sees(office(world))
     assert sees(world.actor(world.auditor, Role.AUDITOR))
@@ -277,8 +277,8 @@ def test_the_board_reads_the_opinions_when_the_application_has_come_to_it(
 ):
     application.state = ApplicationState.ON_AGENDA
     db_session.flush()
-    access = all_queries.access(db_session, application)
+    access = all_queries.load_access(db_session, application)
     round_ = standing(db_session, application)
     chair = world.actor(world.chair, Role.CHAIR)
 
-    assert may_see(db_session, actor=chair, access=access, round_=round_)
+    assert can_see_round_opinions(db_session, actor=chair, access=access, round_=round_)

@@ -53,9 +53,11 @@ def test_an_opinion_by_telephone_is_marked_in_brief_and_report(
     assert not db_session.scalars(select(OutboxMessage)).all()
     answer(db_session, world, application, 1)
     round_ = standing(db_session, application)
-    row = briefs.brief(db_session, application)["yttranden"][0]
+    row = briefs.build_brief(db_session, application)["yttranden"][0]
     assert (row["yttrande"], row["skal"]) == ("Avstyrker", f"För dyr.\n{RECEIPT}")
-    assert documents.report_context(db_session, round_.meeting)["arenden"][0]["anteckningar"] == [
+    assert documents.build_group_report_context(db_session, round_.meeting)["arenden"][0][
+        "anteckningar"
+    ] == [
         {"stycke": f"Arbetsförmedlingen och {round_.opinions[1].organisation} har yttrat sig."},
         {"stycke": f"Yttrandet från Arbetsförmedlingen: {RECEIPT}"},
     ]
@@ -90,7 +92,7 @@ def test_a_position_without_written_opinions_stands_alone(db_session, world, mee
         stance=Stance.GRANT,
     )
 
-    brief = briefs.brief(db_session, application)
+    brief = briefs.build_brief(db_session, application)
     assert brief["yttranden"] == []
     assert brief["stallningstagande"].endswith("den 10 februari 2017 utan skriftliga yttranden.")
     assert reminders.awaited(db_session, TODAY) == []
@@ -99,10 +101,10 @@ def test_a_position_without_written_opinions_stands_alone(db_session, world, mee
 def test_a_group_that_only_meets_is_asked_for_nothing(client, sign_in, db_session, world):
     application = in_preparation(db_session, world, meets_on=TODAY, meeting_only=True, notify=True)
     round_ = standing(db_session, application)
-    rounds.call_off(db_session, application=application, preparation=round_)
+    rounds.notify_group_of_withdrawal(db_session, application=application, preparation=round_)
 
     assert not db_session.scalars(select(OutboxMessage)).all()
     assert reminders.awaited(db_session, TODAY) == []
-    assert queries.asked_of(db_session, world.group_users[0].person_id, TODAY) == []
+    assert queries.list_requested_opinions(db_session, world.group_users[0].person_id, TODAY) == []
     sign_in(client, world.group_users[0])
     assert client.get(f"/ansokningar/grupper/{round_.meeting_id}/rapport").status_code == 200

@@ -16,7 +16,7 @@ from app.funding.applications.domain.opinions import Unity
 from app.funding.applications.models import CompletionRequest, Preparation
 from app.funding.preparation import queries
 from app.funding.preparation.services import opinions, rounds
-from app.funding.preparation.services.rounds import own_hints
+from app.funding.preparation.services.rounds import list_own_recusal_hints
 from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, EditConflict
 from app.kernel.mail.outbox import OutboxMessage
@@ -76,7 +76,7 @@ def test_a_board_prepares_nothing_and_an_empty_group_neither(db_session, world):
         (world.board, "preparation.not_preparatory"),
         (empty, "preparation.nobody_seated"),
     ):
-        error = refused(code, rounds.assign, db_session, body_id=body.id, **values)
+        error = refused(code, rounds.assign_to_group, db_session, body_id=body.id, **values)
         assert error.field == "body_id"
 
 
@@ -96,7 +96,7 @@ def test_an_application_that_waits_for_a_completion_is_not_prepared(db_session, 
     )
     error = refused(
         "transition.blocked",
-        rounds.assign,
+        rounds.assign_to_group,
         db_session,
         actor=office(world),
         application_id=made.id,
@@ -110,10 +110,12 @@ def test_another_group_takes_over_in_a_round_of_its_own(db_session, world, appli
     other = create_body(db_session, "Utvecklingsgruppen", BodyKind.PREPARATORY)
     person = world.group_users[1].person
     create_seat(db_session, person, Role.MEMBER, body=other, member=world.members[1])
-    rounds.assign(db_session, actor=office(world), application_id=application.id, body_id=other.id)
+    rounds.assign_to_group(
+        db_session, actor=office(world), application_id=application.id, body_id=other.id
+    )
     db_session.flush()
 
-    latest, earlier = queries.rounds(db_session, application.id)
+    latest, earlier = queries.list_rounds(db_session, application.id)
     assert (latest.number, latest.group, latest.open) == (2, "Utvecklingsgruppen", True)
     assert (earlier.open, earlier.tally.answered) == (False, 1)
 
@@ -144,13 +146,13 @@ def test_a_position_keeps_its_time_and_the_same_words_again_are_no_conflict(
 def test_the_application_goes_to_the_board_with_the_groups_position(db_session, world, application):
     refused(
         "transition.blocked",
-        rounds.close,
+        rounds.close_round,
         db_session,
         actor=office(world),
         application_id=application.id,
     )
     position(db_session, world, application, notes="Gruppen var enig.")
-    rounds.close(db_session, actor=office(world), application_id=application.id)
+    rounds.close_round(db_session, actor=office(world), application_id=application.id)
     found = standing(db_session, application)
 
     assert application.state is ApplicationState.READY_FOR_BOARD
@@ -203,22 +205,24 @@ def test_two_who_write_the_position_see_both_texts(db_session, world, applicatio
 
 def test_the_time_is_moved_and_the_matter_with_it(db_session, world, application):
     values = {"actor": office(world), "application_id": application.id}
-    rounds.reschedule(db_session, meets_on=date(2017, 3, 10), due_on=date(2017, 3, 1), **values)
+    rounds.reschedule_round(
+        db_session, meets_on=date(2017, 3, 10), due_on=date(2017, 3, 1), **values
+    )
     assert standing(db_session, application).meets_on == date(2017, 3, 10)
-    rounds.reschedule(db_session, meets_on=date(2017, 3, 17), due_on=None, **values)
+    rounds.reschedule_round(db_session, meets_on=date(2017, 3, 17), due_on=None, **values)
     assert standing(db_session, application).meets_on == date(2017, 3, 17)
-    assert not queries.group_meeting_of(
+    assert not queries.find_group_meeting_on(
         db_session, body_id=world.group.id, held_on=date(2017, 3, 10)
     )
-    rounds.reschedule(db_session, meets_on=None, due_on=None, **values)
+    rounds.reschedule_round(db_session, meets_on=None, due_on=None, **values)
     assert standing(db_session, application).by_when is None
 
 
 def test_what_is_ready_for_the_board_can_be_taken_back_and_goes_on(db_session, world, application):
     position(db_session, world, application)
     values = {"actor": office(world), "application_id": application.id}
-    rounds.close(db_session, **values)
-    rounds.take_back(db_session, **values)
+    rounds.close_round(db_session, **values)
+    rounds.reopen_preparation(db_session, **values)
 
     assert application.state is ApplicationState.IN_PREPARATION
     assert standing(db_session, application).open
@@ -227,26 +231,26 @@ def test_what_is_ready_for_the_board_can_be_taken_back_and_goes_on(db_session, w
 def test_without_preparation_there_is_a_reason(db_session, world):
     made = create_application(db_session, state=ApplicationState.REGISTERED)
     values = {"actor": office(world), "application_id": made.id}
-    refused("preparation.reason_missing", rounds.go_without, db_session, reason=" ", **values)
-    rounds.go_without(db_session, reason="Rör en mindre ändring.", **values)
+    refused("preparation.reason_missing", rounds.skip_preparation, db_session, reason=" ", **values)
+    rounds.skip_preparation(db_session, reason="Rör en mindre ändring.", **values)
     assert made.state is ApplicationState.READY_FOR_BOARD
-    refused("transition.not_allowed", rounds.go_without, db_session, reason="Igen", **values)
+    refused("transition.not_allowed", rounds.skip_preparation, db_session, reason="Igen", **values)
 
-    rounds.take_back(db_session, **values)
-    rounds.assign(db_session, body_id=world.group.id, **values)
+    rounds.reopen_preparation(db_session, **values)
+    rounds.assign_to_group(db_session, body_id=world.group.id, **values)
     assert standing(db_session, made).number == 1
 
 
 def test_after_a_referral_back_a_new_round_begins(db_session, world, application):
     position(db_session, world, application)
-    rounds.close(db_session, actor=office(world), application_id=application.id)
+    rounds.close_round(db_session, actor=office(world), application_id=application.id)
     application.state = ApplicationState.REGISTERED  # as the board's attested § does it
     db_session.flush()
-    rounds.assign(
+    rounds.assign_to_group(
         db_session, actor=office(world), application_id=application.id, body_id=world.group.id
     )
 
-    latest, earlier = queries.rounds(db_session, application.id)
+    latest, earlier = queries.list_rounds(db_session, application.id)
     assert (latest.number, latest.tally.unity) == (2, Unity.INCOMPLETE)
     assert earlier.position is Stance.GRANT
 
@@ -256,7 +260,7 @@ def test_an_application_that_is_withdrawn_is_not_written_about(db_session, world
     db_session.flush()
     refused(
         "preparation.none_open",
-        rounds.close,
+        rounds.close_round,
         db_session,
         actor=office(world),
         application_id=application.id,
@@ -283,7 +287,7 @@ def test_facts_are_read_in_two_statements_however_many_have_answered(
     answer(db_session, world, application, 0)
     db_session.commit()
     with counting() as seen:
-        queries.rounds(db_session, application.id)
+        queries.list_rounds(db_session, application.id)
 
     assert len([s for s in seen if s.lstrip().startswith("SELECT")]) == 2
 
@@ -327,8 +331,8 @@ def test_rule_k12_whoever_writes_the_application_is_pointed_out(db_session, worl
     made = create_application(db_session, applicant=chair, state=ApplicationState.ON_AGENDA)
 
     (hints,) = [found for found in recusal_hints(db_session, made.case_id) if found]
-    access = applications.access(db_session, made)
-    own = own_hints(db_session, access=access, person_id=chair.id, member="Ingen")
+    access = applications.load_access(db_session, made)
+    own = list_own_recusal_hints(db_session, access=access, person_id=chair.id, member="Ingen")
 
     (pointed,) = [hint.reason for hint in hints if hint.person_id == chair.id]
     assert "skriver på ansökan" in pointed.split("; ")
@@ -343,7 +347,7 @@ def test_an_extension_in_time_only_tells_the_group_the_old_day_and_the_new(db_se
     made = create_application(
         db_session, state=ApplicationState.REGISTERED, answers=answers, extends_id=earlier.id
     )
-    rounds.assign(
+    rounds.assign_to_group(
         db_session,
         actor=office(world),
         application_id=made.id,

@@ -8,7 +8,7 @@ import pytest
 
 from app.funding.applications import queries as all_queries
 from app.funding.applications.domain import ApplicationState, Stance
-from app.funding.casework.routes.workspace import preparation_panel
+from app.funding.casework.routes.workspace import render_preparation_panel
 from app.funding.preparation import queries
 from app.funding.preparation.services import rounds
 from app.kernel.core.actor import Role
@@ -72,18 +72,18 @@ def test_what_is_wrong_stands_beside_the_field_and_nothing_is_assigned(
 
     assert answered.status_code == 422
     assert sentence in answered.words
-    assert queries.standing(db_session, made.id) is None
+    assert queries.find_latest_round(db_session, made.id) is None
 
 
 def test_the_panel_of_the_workspace_hides_and_shows_as_the_pages_do(
     app, db_session, world, application
 ):
     answer(db_session, world, application, 2, stance=Stance.REJECT, text=SECRET)
-    access = all_queries.access(db_session, application)
+    access = all_queries.load_access(db_session, application)
 
     def panel(actor, made=application, facts=access):
         with app.test_request_context():
-            return preparation_panel(db_session, made, facts, actor)
+            return render_preparation_panel(db_session, made, facts, actor)
 
     bound = panel(member(world, 0))
     assert "Skriv yttrandet från Arbetsförmedlingen" in bound
@@ -92,7 +92,7 @@ def test_the_panel_of_the_workspace_hides_and_shows_as_the_pages_do(
     stranger = actor_for(world.group_users[0], (Role.APPLICANT, None))
     assert panel(stranger) is None
     new = create_application(db_session, state=ApplicationState.REGISTERED)
-    assert panel(office(world), new, all_queries.access(db_session, new)) is None
+    assert panel(office(world), new, all_queries.load_access(db_session, new)) is None
 
 
 def test_the_office_writes_the_position_and_ends_the_preparation(
@@ -194,7 +194,7 @@ def test_the_brief_can_be_read_and_not_made_by_a_member(
     address = page_of(application, "/underlag")
     assert "Yttranden" in client.get(address).words
     client.post(address)
-    assert queries.stored_brief(db_session, application.case_id) is None
+    assert queries.find_stored_brief(db_session, application.case_id) is None
 
 
 def test_the_office_is_told_when_all_have_answered_and_when_the_day_has_come(

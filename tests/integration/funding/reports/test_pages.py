@@ -74,9 +74,9 @@ def test_a_report_is_written_returned_accepted_and_corrected(
 ):
     write, send, correct = (f"{first}/{page}" for page in ("skriv", "skicka", "ratta"))
     public, clerk = f"/beviljade-insatser/{found.id}", as_(Role.ADMINISTRATOR)
-    sheet = build_sheet(db_session, queries.schedule(db_session, found), 1)
+    sheet = build_sheet(db_session, queries.get_schedule(db_session, found), 1)
     answers = {
-        name: value if isinstance(value, str) else sheet.questions[name].show(value)
+        name: value if isinstance(value, str) else sheet.questions[name].format_answer(value)
         for name, value in invented(sheet).items()
         if name in sheet.questions
     }
@@ -189,13 +189,13 @@ def test_who_reads_what(db_session, office, found, first, owner, as_, client):
 
 def test_the_final_report_tells_of_the_whole_time(db_session, office, found, clock, as_):
     clock.stop("2018-09-03T12:00")
-    assert len(queries.overdue(db_session, found, date(2018, 9, 3))) == 3
+    assert len(queries.list_overdue_reports(db_session, found, date(2018, 9, 3))) == 3
     for _ in range(2):
         send_report(db_session, office, found, accept=True)
     used = {("Personal", 2017): 10_000_000, ("Personal", 2018): 7_000_000}
     send_report(db_session, office, found, used)
-    assert queries.used_by_final_report(db_session, found) is None
-    assert queries.overdue(db_session, found, date(2018, 9, 3)) == []
+    assert queries.map_used_by_final_report(db_session, found) is None
+    assert queries.list_overdue_reports(db_session, found, date(2018, 9, 3)) == []
     send_report(
         db_session, office, create_initiative(db_session, office, "Kunskap", direction="structural")
     )
@@ -206,7 +206,7 @@ def test_the_final_report_tells_of_the_whole_time(db_session, office, found, clo
     assert "64 deltagare i sina aktiviteter" in clerk.get("/rapporter/laget?ar=2017").words
     submit(clerk, final, to=final)
     db_session.expire_all()
-    assert queries.used_by_final_report(db_session, found) == used
+    assert queries.map_used_by_final_report(db_session, found) == used
 
 
 def test_the_office_does_without_a_report(first, as_):
@@ -253,7 +253,7 @@ def test_rule_late_more_time_moves_lateness_and_reminders_but_not_the_period(
 ):
     def is_late():
         db_session.expire_all()
-        return bool(queries.overdue(db_session, found, today()))
+        return bool(queries.list_overdue_reports(db_session, found, today()))
 
     def is_reminded(day):
         clock.stop(f"{day}T10:00")
@@ -261,7 +261,7 @@ def test_rule_late_more_time_moves_lateness_and_reminders_but_not_the_period(
         send_due_reminders(db_session)
         return len(outbox()) > before
 
-    before = queries.schedule(db_session, found).periods
+    before = queries.get_schedule(db_session, found).periods
     clerk, address = as_(Role.DIRECTOR), f"{first}/mer-tid"
     typed = {"extension-day": "2017-09-29", "extension-reason": "Samordnaren är sjuk."}
     assert owner.post(address, data=typed).status_code == 403
@@ -272,7 +272,7 @@ def test_rule_late_more_time_moves_lateness_and_reminders_but_not_the_period(
 
     assert not is_late()
     assert "29 september 2017" in outbox()[-1].body
-    after = queries.schedule(db_session, found).periods
+    after = queries.get_schedule(db_session, found).periods
     assert [period.ends_on for period in after] == [period.ends_on for period in before]
     assert [is_reminded(day) for day in ("2017-08-22", "2017-09-15", "2017-09-29")] == [
         False,

@@ -12,9 +12,9 @@ from itertools import product
 import pytest
 
 from app.funding.applications.domain.tailoring import Rhythm
-from app.funding.figures.domain.goals import summary
+from app.funding.figures.domain.goals import describe_goals_reached
 from app.funding.reports import queries, services
-from app.funding.reports.queries import situation
+from app.funding.reports.queries import load_situation
 from app.funding.reports.queries.sheets import build_sheet
 from app.kernel.core.errors import DomainError, format_error
 from tests.factories.reports import create_initiative
@@ -94,7 +94,7 @@ def enter(db_session, office, clock):
     def send(name, year, answers, goals=(0, 0)):
         found = create_initiative(db_session, office, name, year=year, rhythm=Rhythm.YEAR)
         found.goals = [{"goal": f"Provmål {at}"} for at in range(goals[1])]
-        sheet = build_sheet(db_session, queries.schedule(db_session, found), 1)
+        sheet = build_sheet(db_session, queries.get_schedule(db_session, found), 1)
         rest = dict.fromkeys([*sheet.lines, "forecast"], 0) | {"happened": "Provtext"}
         rest |= {
             f"{key}-{part}": "Provtext" for key, part in product(sheet.goals, ("result", "comment"))
@@ -104,8 +104,8 @@ def enter(db_session, office, clock):
             for at, key in enumerate(sheet.goals)
         }
         which = {"actor": office, "initiative": found, "number": 1}
-        saved = services.save(db_session, version=0, answers=rest | answers, **which)
-        services.send(db_session, version=saved.version_id, **which)
+        saved = services.save_report(db_session, version=0, answers=rest | answers, **which)
+        services.send_report(db_session, version=saved.version_id, **which)
         return found
 
     return send
@@ -113,12 +113,16 @@ def enter(db_session, office, clock):
 
 def nothing_more(session, office, found):
     """Waive the final report, which covers the following year."""
-    services.waive(session, actor=office, initiative=found, number=2, reason="Provtext")
+    services.waive_report(session, actor=office, initiative=found, number=2, reason="Provtext")
 
 
 def year_of(session, year, least=0):
-    return situation(
-        session, queries.every_schedule(session), year=year, today=date(2025, 1, 10), least=least
+    return load_situation(
+        session,
+        queries.list_all_schedules(session),
+        year=year,
+        today=date(2025, 1, 10),
+        least=least,
     )
 
 
@@ -138,7 +142,7 @@ def test_2024_gives_the_printed_totals_and_none_of_the_misprints(db_session, off
     ]
     assert printed(found.results.whole) == (222, 130, 92, 92)
     assert [one.value for one in found.results.reasons][2:] == [28, 36]  # 36 was also printed as 35
-    assert [summary(one.goals)[:6] for one in found.standings[:4]] == [
+    assert [describe_goals_reached(one.goals)[:6] for one in found.standings[:4]] == [
         "3 av 5",
         "7 av 8",
         "1 av 3",

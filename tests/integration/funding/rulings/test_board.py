@@ -61,8 +61,8 @@ def test_one_click_puts_the_case_with_clauses_and_papers_on_the_agenda(
     assert [paper.title for paper in papers if paper.item_id == item.id] == [
         "Ansökan, Vägen vidare"
     ]
-    assert queries.proposal(db_session, application.id).meeting_on == meeting.held_on
-    (stands,) = proposals.standing_on(db_session, application)
+    assert queries.find_proposal(db_session, application.id).meeting_on == meeting.held_on
+    (stands,) = proposals.list_meetings_with_case(db_session, application)
     assert stands.meeting_id == meeting.id
 
 
@@ -90,7 +90,7 @@ def test_the_day_that_it_comes_up_follows_the_meeting(db_session, world, applica
         ends_at=meeting.ends_at,
         place=meeting.place,
     )
-    assert queries.proposal(db_session, application.id).meeting_on == later
+    assert queries.find_proposal(db_session, application.id).meeting_on == later
     other = register.open_case(db_session, actor=None, heading="Lokaler")
     register.treatment_changed(db_session, None, other.id)  # no application's
 
@@ -127,7 +127,7 @@ def test_a_proposal_of_more_than_is_now_applied_for_comes_on_no_agenda(
     db_session, world, application
 ):
     board.propose(db_session, world, application)
-    queries.proposal(db_session, application.id).lines[0].ore += 100  # as before a completion
+    queries.find_proposal(db_session, application.id).lines[0].ore += 100  # as before a completion
     meeting = create_meeting(db_session, world, held_on=date(2017, 2, 24))
 
     with pytest.raises(DomainError, match=r"board\.proposal_outdated"):
@@ -164,7 +164,7 @@ def test_rule_dec_only_the_last_signature_decides(db_session, world, application
     assert application.granted_ore == application.applied_ore == 60_000_000
     assert application.decided_on == meeting.held_on
     assert application.paragraph_label.startswith("§ ")
-    row = queries.latest_in_effect(db_session, application.id)
+    row = queries.find_decision_in_effect(db_session, application.id)
     assert row.record_id == application.decision_record_id
 
 
@@ -220,7 +220,7 @@ def test_a_paragraph_that_nobody_changed_grants_what_was_proposed(db_session, wo
     meeting = board.opened(db_session, world, board.placed(db_session, world, application))
     board.attested(db_session, world, meeting)
     assert application.granted_ore == 60_000_000
-    assert queries.effect(db_session, application.id)[1].clauses == [GRANTED]
+    assert queries.find_decision_with_paragraph(db_session, application.id)[1].clauses == [GRANTED]
 
 
 def test_rule_dec_a_paragraph_that_was_signed_as_text_waits_for_two_people(
@@ -230,7 +230,7 @@ def test_rule_dec_a_paragraph_that_was_signed_as_text_waits_for_two_people(
     clauses = ["avslå ansökan med motiveringen att medel saknas"]
     earlier_release.attest_as_text(db_session, world, meeting, application.case_id, clauses)
     assert application.state is ApplicationState.ON_AGENDA
-    waiting = queries.waiting_paragraph(db_session, application)
+    waiting = queries.find_paragraph_awaiting_ruling(db_session, application)
     assert waiting.clauses == clauses
 
     rejection = board.ruling(db_session, application, DecisionKind.REJECT, reasons="Medel saknas.")
@@ -238,7 +238,7 @@ def test_rule_dec_a_paragraph_that_was_signed_as_text_waits_for_two_people(
 
     assert application.outcome is ApplicationOutcome.REJECTED
     assert application.decision_record_id == waiting.record_id
-    assert queries.waiting_paragraph(db_session, application) is None
+    assert queries.find_paragraph_awaiting_ruling(db_session, application) is None
 
 
 def test_the_same_paragraph_twice_changes_nothing(db_session, world, application):
@@ -270,7 +270,7 @@ def test_a_paragraph_that_only_informs_about_a_prepared_case_decides_nothing(
     assert application.state is ApplicationState.READY_FOR_BOARD
     assert db_session.scalars(select(RecordedDecision)).one().round is None
     board.placed(db_session, world, application)
-    assert queries.waiting_paragraph(db_session, application) is None
+    assert queries.find_paragraph_awaiting_ruling(db_session, application) is None
 
 
 def test_rule_part_granted_in_part_is_kept_by_line_and_year(db_session, world, application):
@@ -280,7 +280,7 @@ def test_rule_part_granted_in_part_is_kept_by_line_and_year(db_session, world, a
     )
     assert application.outcome is ApplicationOutcome.GRANTED_IN_PART
     assert application.granted_ore == 30_000_000
-    assert queries.granted_by_year(db_session, [application.id]) == dict.fromkeys(
+    assert queries.sum_granted_by_year(db_session, [application.id]) == dict.fromkeys(
         (2017, 2018, 2019, 2020), 7_500_000
     )
 
@@ -329,8 +329,8 @@ def test_referred_back_it_is_registered_and_the_next_round_begins_empty(
     )
     assert application.state is ApplicationState.REGISTERED
     assert application.outcome is None
-    assert queries.current_round(db_session, application.id) == 2
-    assert queries.proposal(db_session, application.id) is None
+    assert queries.get_current_round(db_session, application.id) == 2
+    assert queries.find_proposal(db_session, application.id) is None
 
 
 def test_tabled_it_is_ready_with_the_same_proposal_and_can_be_decided_next_time(
@@ -344,9 +344,9 @@ def test_tabled_it_is_ready_with_the_same_proposal_and_can_be_decided_next_time(
         table_to=date(2017, 4, 28),
     )
     assert application.state is ApplicationState.READY_FOR_BOARD
-    again = queries.proposal(db_session, application.id)
+    again = queries.find_proposal(db_session, application.id)
     assert again.round == 2
-    assert queries.ruling_of(again).total == 60_000_000
+    assert queries.read_ruling(again).total == 60_000_000
     clock.stop("2017-04-01T12:00")
     meeting = create_meeting(db_session, world, held_on=date(2017, 4, 28))
     board.opened(db_session, world, board.placed(db_session, world, application, meeting))

@@ -12,7 +12,7 @@ from app.association.register.domain import MatterPaper
 from app.documents.files import services as files
 from app.funding.agreements import services
 from app.funding.agreements.domain import AgreementState, PlannedReport, SignedBy
-from app.funding.agreements.services import terms_of
+from app.funding.agreements.services import read_terms
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationState, DecisionKind
 from app.funding.preparation.services import agenda as agenda_services
@@ -43,10 +43,10 @@ def actor(world):
 
 def test_a_draft_has_neither_case_nor_papers(db_session, world):
     draft = board.ready(db_session, world, state=ApplicationState.DRAFT)
-    assert proposals.standing_on(db_session, draft) == ()
-    assert agenda_services.application_paper(db_session, draft) == ()
+    assert proposals.list_meetings_with_case(db_session, draft) == ()
+    assert agenda_services.list_application_papers(db_session, draft) == ()
     with pytest.raises(NotFound):
-        application_queries.case_id_of(draft)
+        application_queries.get_case_id(draft)
 
 
 def test_on_an_agenda_without_a_proposal_it_is_not_written_anew(db_session, world, actor):
@@ -68,7 +68,7 @@ def test_tabled_without_a_proposal_the_next_round_has_none(db_session, world, ac
     tabling = board.ruling(db_session, application, DecisionKind.TABLE)
     decisions.state_and_confirm(db_session, world, application.case_id, tabling)
     assert application.state is ApplicationState.READY_FOR_BOARD
-    assert queries.proposal(db_session, application.id) is None
+    assert queries.find_proposal(db_session, application.id) is None
 
 
 def test_the_same_proposal_again_needs_no_version(db_session, world, actor):
@@ -81,7 +81,7 @@ def test_the_same_proposal_again_needs_no_version(db_session, world, actor):
             version=0,
             wanted=Ruling(DecisionKind.REJECT, reasons="Medel saknas."),
         )
-    assert len(queries.rulings(db_session, application.id)) == 1
+    assert len(queries.list_rulings(db_session, application.id)) == 1
 
 
 def test_rule_frame_the_frame_is_written_changed_and_kept(db_session, actor):
@@ -93,7 +93,7 @@ def test_rule_frame_the_frame_is_written_changed_and_kept(db_session, actor):
     with pytest.raises(EditConflict):
         frame.set_frame(db_session, actor=actor, year=2017, ore=300)
     frame.set_frame(db_session, actor=actor, year=2017, ore=200, version=made.version_id)
-    assert frame_queries.frame_of(db_session, 2017).ore == 200
+    assert frame_queries.find_frame(db_session, 2017).ore == 200
     for year, ore in ((1900, 1), (2017, None), (2017, -1)):
         with pytest.raises(DomainError):
             frame.set_frame(db_session, actor=actor, year=year, ore=ore)
@@ -109,8 +109,8 @@ def test_rule_frame_reserved_decided_and_proposed_are_each_counted_once(db_sessi
     meeting = create_meeting(db_session, world, held_on=date(2017, 4, 28))
     board.placed(db_session, world, placed, meeting)
     board.propose(db_session, world, waiting)
-    ruling = queries.ruling_of(queries.proposal(db_session, waiting.id))
-    year = frame_queries.room(db_session, application=waiting, ruling=ruling)[0]
+    ruling = queries.read_ruling(queries.find_proposal(db_session, waiting.id))
+    year = frame_queries.load_frame_years(db_session, application=waiting, ruling=ruling)[0]
     assert (year.decided, year.reserved, year.on_agenda) == (15_000_000, 30_000_000, 15_000_000)
     assert (year.room, year.if_agenda, year.if_here) == (55_000_000, 55_000_000, 55_000_000)
 
@@ -128,7 +128,7 @@ def test_the_official_letters_rows_add_up_from_the_frame_to_what_is_left(
     else:
         board.propose(db_session, world, application)
 
-    context = briefs.official_letter(db_session, application)
+    context = briefs.build_official_letter(db_session, application)
 
     first = {name: text.replace("\xa0", " ") for name, text in context["ram"][0].items()}
     assert first == {
@@ -147,7 +147,7 @@ def test_a_decision_is_told_once_also_without_addresses(db_session, world, actor
     with pytest.raises(DomainError, match=r"agreement\.nothing_decided"):
         letters.send_letter(db_session, actor=actor, application_id=application.id)
     with pytest.raises(DomainError, match=r"application\.no_proposal"):
-        briefs.official_letter(db_session, application)
+        briefs.build_official_letter(db_session, application)
     board.decided(db_session, world, application=application)
     before = len(outbox())
     sent = letters.send_letter(db_session, actor=actor, application_id=application.id)
@@ -163,7 +163,7 @@ def agreement(db_session, world, actor):
 
 
 def test_an_agreement_begins_with_what_adds_up(db_session, agreement):
-    codes = [f.code for f in services.faults(db_session, agreement.application, agreement)]
+    codes = [f.code for f in services.check_agreement(db_session, agreement.application, agreement)]
     assert codes == ["agreement.no_our_signatory"]
     assert agreement.owner_signatory == "Gunvor Hellsing, rektor"
 
@@ -177,7 +177,7 @@ def test_what_an_agreement_refuses(db_session, world, actor, agreement):
         services.begin_agreement(db_session, actor=actor, application_id=undecided.id)
     with pytest.raises(NotFound):
         services.offer_agreement(db_session, actor=actor, application_id=undecided.id)
-    terms, version = terms_of(agreement), agreement.version_id
+    terms, version = read_terms(agreement), agreement.version_id
     assert services.save_agreement(db_session, version=0, terms=terms, **own) is agreement
     twice = replace(
         terms, reports=(PlannedReport(date(2018, 1, 1)), PlannedReport(date(2018, 1, 1)))
@@ -197,7 +197,7 @@ def test_an_offered_agreement_is_not_written_in_and_keeps_its_document(
     db_session, actor, agreement, clock
 ):
     own = {"actor": actor, "application_id": agreement.application_id}
-    whole = replace(terms_of(agreement), our_signatory="Maj Lindell")
+    whole = replace(read_terms(agreement), our_signatory="Maj Lindell")
     services.save_agreement(db_session, version=agreement.version_id, terms=whole, **own)
     services.offer_agreement(db_session, **own)
     first = agreement.file_version
@@ -259,12 +259,12 @@ def test_a_grant_once_proposed_as_one_sum_stays_one(db_session, world):
         answers=full_answers(budget={"costs": costs, "applied": {"2017": 12_000_000}}),
     )
     board.propose(db_session, world, application)
-    proposal = queries.proposal(db_session, application.id)
+    proposal = queries.find_proposal(db_session, application.id)
     assert [(line.text, line.ore) for line in proposal.lines] == [
         ("Personal", 10_000_000),
         ("Lokal", 2_000_000),
     ]
     proposal.lines[:] = [GrantLine(year=2017, position=0, text="Medfinansiering", ore=12_000_000)]
     db_session.flush()
-    (whole,) = queries.lines_of(db_session, application.id)
+    (whole,) = queries.list_applied_lines(db_session, application.id)
     assert (whole.position, whole.years) == (0, {2017: 12_000_000})

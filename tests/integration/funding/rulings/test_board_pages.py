@@ -57,10 +57,10 @@ def test_the_clauses_are_shown_before_the_proposal_is_saved(office, db_session, 
     ).text
     assert "avslå ansökan från Medlefors folkhögskola" in shown
     assert "Förslaget är inte sparat ännu." in shown
-    assert queries.proposal(db_session, application.id) is None
+    assert queries.find_proposal(db_session, application.id) is None
     answer = office.post(address, data=_form())
     assert answer.headers["Location"].endswith(f"/ansokningar/{application.id}/dagordning")
-    assert queries.proposal(db_session, application.id).kind is DecisionKind.GRANT
+    assert queries.find_proposal(db_session, application.id).kind is DecisionKind.GRANT
 
 
 def test_no_frame_is_shown_to_an_association_without_a_budget(office, db_session, application):
@@ -115,7 +115,7 @@ def test_rule_part_the_error_stands_beside_the_cell(office, db_session, applicat
     assert 'href="#ore_2017_0"' in page.text
     assert "Skriv beloppet i kronor" in page.text
     assert "160 000" in page.text
-    assert queries.proposal(db_session, application.id) is None
+    assert queries.find_proposal(db_session, application.id) is None
 
 
 @pytest.mark.parametrize(

@@ -26,13 +26,13 @@ from app.funding.casework.queries import after_decision
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives import services as initiative_services
 from app.funding.initiatives.domain import InitiativeState
-from app.funding.ledger.queries import total_granted
+from app.funding.ledger.queries import sum_granted
 from app.funding.payments import queries as payments
-from app.funding.payments.domain import Asked, RequestState
+from app.funding.payments.domain import RequestContent, RequestState
 from app.funding.payments.domain.account import Key
 from app.funding.payments.services import adjusting, requesting
 from app.funding.rulings import queries
-from app.funding.rulings.domain import Ruling, Stage, clauses, tidied
+from app.funding.rulings.domain import Ruling, Stage, build_clauses, normalise_ruling
 from app.funding.rulings.models import ApplicationDecision, RecordedDecision
 from app.funding.rulings.queries import extracts, frame, open_data
 from app.funding.rulings.queries.invariants import list_money_violations
@@ -66,15 +66,15 @@ def grant_in_part(kronor, **values):
 
 
 def revise(session, application, ruling, paragraph=None, *, violations=()):
-    lines = queries.lines_of(session, application.id)
-    ruling = tidied(ruling, lines)
+    lines = queries.list_applied_lines(session, application.id)
+    ruling = normalise_ruling(ruling, lines)
     decision = revise_decision(
         session,
         None,
         application,
         ruling,
-        paragraph or queries.effect(session, application.id)[1],
-        clauses=clauses(ruling, queries.matter_of(application), lines),
+        paragraph or queries.find_decision_with_paragraph(session, application.id)[1],
+        clauses=build_clauses(ruling, queries.build_matter(application), lines),
         cause=CAUSE,
     )
     assert [code for code, _ in list_money_violations(session, application)] == list(violations)
@@ -84,7 +84,9 @@ def revise(session, application, ruling, paragraph=None, *, violations=()):
 def assert_refused(session, application, ruling, code):
     with pytest.raises(DomainError) as raised:
         check_revision(
-            session, application, tidied(ruling, queries.lines_of(session, application.id))
+            session,
+            application,
+            normalise_ruling(ruling, queries.list_applied_lines(session, application.id)),
         )
     assert raised.value.code == code
 
@@ -108,11 +110,11 @@ def record_later_paragraph(session, application):
 
 
 def get_frame(session):
-    return {year: ore // KR for year, ore in frame.frame_facts(session).decided.items() if ore}
+    return {year: ore // KR for year, ore in frame.load_frame_facts(session).decided.items() if ore}
 
 
 def list_letters_due(session):
-    return [row.application_id for row in after_decision.without_letter(session)]
+    return [row.application_id for row in after_decision.list_awaiting_letter(session)]
 
 
 def send_letter(session, world, application):
@@ -122,7 +124,7 @@ def send_letter(session, world, application):
 def offer_agreement(session, world, application):
     arguments = {"actor": cycle.office(world), "application_id": application.id}
     draft = agreements.begin_agreement(session, **arguments)
-    terms = replace(agreements.terms_of(draft), our_signatory="Maj Ek")
+    terms = replace(agreements.read_terms(draft), our_signatory="Maj Ek")
     agreements.save_agreement(session, version=draft.version_id, terms=terms, **arguments)
     return agreements.offer_agreement(session, **arguments)
 
@@ -139,7 +141,7 @@ def test_a_lower_amount_reaches_letter_agreement_frame_and_pages(db_session, wor
     assert application.outcome is ApplicationOutcome.GRANTED_IN_PART
     assert application.granted_ore == 90_000 * KR
     assert get_frame(db_session) == {2017: 90_000}
-    assert [(row.granted_ore, row.cause) for row in open_data.granted(db_session)] == [
+    assert [(row.granted_ore, row.cause) for row in open_data.list_public_grants(db_session)] == [
         (90_000 * KR, CAUSE)
     ]
     assert old_letter.decision.stage is Stage.SUPERSEDED
@@ -177,11 +179,13 @@ def test_another_paragraph_changes_only_the_citation(db_session, world):
     assert application.decision_record_id == paragraph.record_id
     assert application.granted_ore == 600_000 * KR
     assert agreement.state is AgreementState.DRAFT
-    context = agreements.agreement_context(db_session, application, agreement)
+    context = agreements.get_agreement_context(db_session, application, agreement)
     assert plain(context["beslutet"]) == "§ 12 den 24 mars 2017"
-    opening = letters.letter(db_session, application)[1]["inledning"]
+    opening = letters.get_decision_and_letter(db_session, application)[1]["inledning"]
     assert opening.startswith("Arbetsutskottet har beslutat att bevilja er ansökan.")
-    assert [row.body_name for row in open_data.granted(db_session)] == ["Arbetsutskottet"]
+    assert [row.body_name for row in open_data.list_public_grants(db_session)] == [
+        "Arbetsutskottet"
+    ]
     rows = extracts.list_decision_letters(db_session, [application.case_id])
     assert [row.sent_at is not None for row in rows] == [True, False]
 
@@ -198,7 +202,7 @@ def test_a_closed_rejection_becomes_a_grant_and_is_revoked_again(db_session, wor
     revise(db_session, application, REJECTION)
     send_letter(db_session, world, application)
     assert (application.state, application.granted_ore) == (ApplicationState.CLOSED, 0)
-    assert (get_frame(db_session), open_data.granted(db_session)) == ({}, [])
+    assert (get_frame(db_session), open_data.list_public_grants(db_session)) == ({}, [])
 
 
 def test_a_grant_that_was_referred_back_waits_for_the_board_again(db_session, world, office):
@@ -208,7 +212,7 @@ def test_a_grant_that_was_referred_back_waits_for_the_board_again(db_session, wo
 
     assert (application.state, application.outcome) == (ApplicationState.REGISTERED, None)
     assert (application.granted_ore, application.decision_record_id) == (None, None)
-    assert (queries.current_round(db_session, application.id), get_frame(db_session)) == (2, {})
+    assert (queries.get_current_round(db_session, application.id), get_frame(db_session)) == (2, {})
     assert office.get(f"/ansokningar/{application.id}").status_code == 200
 
 
@@ -218,7 +222,7 @@ def test_a_tabled_grant_keeps_its_proposal_until_it_is_decided(db_session, world
 
     revise(db_session, application, tabling)
     assert application.state is ApplicationState.READY_FOR_BOARD
-    assert queries.proposal(db_session, application.id).round == 2
+    assert queries.find_proposal(db_session, application.id).round == 2
     assert list_letters_due(db_session) == [application.id]
 
     revise(db_session, application, FULL_GRANT)
@@ -229,7 +233,7 @@ def test_a_tabled_grant_keeps_its_proposal_until_it_is_decided(db_session, world
     board.placed(
         db_session, world, application, create_meeting(db_session, world, held_on=date(2017, 5, 5))
     )
-    assert after_decision.to_state(db_session) == []
+    assert after_decision.list_awaiting_stated_decision(db_session) == []
     assert_refused(db_session, application, FULL_GRANT, "revision.moved_on")
 
 
@@ -244,35 +248,42 @@ class Ledger:
 
     @property
     def account(self):
-        return payments.account(self.session, self.initiative)
+        return payments.get_account(self.session, self.initiative)
 
     @property
     def claims(self):
-        return [claim.outstanding // KR for claim in payments.claims(self.session, self.initiative)]
+        return [
+            claim.outstanding // KR
+            for claim in payments.list_outstanding_claims(self.session, self.initiative)
+        ]
 
     def entry(self):
-        version = payments.version(self.session, self.initiative)
-        return adjusting.Adjusting(self.office, self.initiative, version, "Enligt samtal")
+        version = payments.get_account_version(self.session, self.initiative)
+        return adjusting.Adjustment(self.office, self.initiative, version, "Enligt samtal")
 
     def check(self, kronor):
         owner = actor_for(self.owner)
-        giro = payments.payee(self.session, self.initiative).giros[0].split()
-        asked = Asked({STAFF: kronor * KR}, "Löner", *giro, "Gunvor Hedlund")
-        row = requesting.save(
-            self.session, actor=owner, found=self.initiative, version=0, asked=asked
+        giro = payments.load_payee(self.session, self.initiative).giros[0].split()
+        asked = RequestContent({STAFF: kronor * KR}, "Löner", *giro, "Gunvor Hedlund")
+        row = requesting.save_request(
+            self.session, actor=owner, initiative=self.initiative, version=0, content_entered=asked
         )
-        requesting.send(self.session, actor=owner, row=row, version=row.version_id)
-        requesting.check(self.session, actor=self.office, row=row, version=row.version_id)
+        requesting.submit_request(self.session, actor=owner, row=row, version=row.version_id)
+        requesting.mark_request_checked(
+            self.session, actor=self.office, row=row, version=row.version_id
+        )
         return row
 
     def approve(self, row):
         chair = actor_for(self.world.chair)
-        requesting.approve(self.session, actor=chair, row=row, version=row.version_id)
+        requesting.approve_request(self.session, actor=chair, row=row, version=row.version_id)
         return row
 
     def pay(self, kronor):
         amounts = {STAFF: kronor * KR}
-        adjusting.enter_earlier(self.session, self.entry(), amounts=amounts, day=time.today())
+        adjusting.record_earlier_payment(
+            self.session, self.entry(), amounts=amounts, day=time.today()
+        )
 
     def cut_staff_to(self, kronor, **expected):
         ruling = grant_in_part({(2017, 1): kronor, (2017, 2): 20_000})
@@ -285,8 +296,8 @@ def ledger(db_session, clock):
 
 
 def test_a_cut_limits_payments_and_leaves_the_signed_agreement_as_it_is(db_session, ledger):
-    agreement = agreement_queries.agreement(db_session, ledger.application.id)
-    signed_terms, signed_file = agreements.terms_of(agreement), agreement.file_version_id
+    agreement = agreement_queries.find_agreement(db_session, ledger.application.id)
+    signed_terms, signed_file = agreements.read_terms(agreement), agreement.file_version_id
     fitting, excessive = ledger.approve(ledger.check(30_000)), ledger.approve(ledger.check(25_000))
     pending = ledger.check(21_000)
 
@@ -295,14 +306,14 @@ def test_a_cut_limits_payments_and_leaves_the_signed_agreement_as_it_is(db_sessi
     assert (fitting.state, excessive.state) == (RequestState.APPROVED, RequestState.REFUSED)
     with pytest.raises(DomainError, match="over_line"):
         ledger.approve(pending)
-    assert total_granted(db_session, ledger.initiative) == 70_000 * KR
+    assert sum_granted(db_session, ledger.initiative) == 70_000 * KR
     assert {line.key: line.left // KR for line in ledger.account.lines} == {
         STAFF: 20_000,
         RENT: 20_000,
     }
-    plan = initiatives.planned_payments(db_session, ledger.initiative)
+    plan = initiatives.list_planned_payments(db_session, ledger.initiative)
     assert [payment.ore // KR for payment in plan] == [50_000, 20_000]
-    assert (agreements.terms_of(agreement), agreement.file_version_id) == (
+    assert (agreements.read_terms(agreement), agreement.file_version_id) == (
         signed_terms,
         signed_file,
     )
@@ -311,7 +322,7 @@ def test_a_cut_limits_payments_and_leaves_the_signed_agreement_as_it_is(db_sessi
 
 def test_a_listed_payment_is_held_and_reported_until_the_office_stops_it(db_session, ledger):
     request = ledger.approve(ledger.check(80_000))
-    payment_list = requesting.make_list(db_session, actor=ledger.office)
+    payment_list = requesting.create_payment_list(db_session, actor=ledger.office)
 
     ledger.cut_staff_to(50_000, violations=["I2"])
 
@@ -335,22 +346,24 @@ def test_the_claim_follows_each_cut_below_what_is_paid(db_session, ledger):
 
 def test_the_frame_does_not_get_released_money_twice(db_session, ledger):
     ledger.pay(40_000)
-    adjusting.release(db_session, ledger.entry(), amounts={STAFF: 30_000 * KR})
+    adjusting.release_to_frame(db_session, ledger.entry(), amounts={STAFF: 30_000 * KR})
 
     ledger.cut_staff_to(60_000)
 
     assert get_frame(db_session) == {2017: 70_000}
-    assert (ledger.account.line(STAFF).left, ledger.claims) == (10_000 * KR, [])
+    assert (ledger.account.get_line(STAFF).left, ledger.claims) == (10_000 * KR, [])
 
 
 def test_revoking_a_signed_grant_claims_what_is_paid(db_session, ledger, new_client, sign_in):
     ledger.pay(40_000)
-    adjusting.move(db_session, ledger.entry(), source=STAFF, target=RENT, ore=5_000 * KR)
+    adjusting.move_between_lines(
+        db_session, ledger.entry(), source=STAFF, target=RENT, ore=5_000 * KR
+    )
     assert_refused(db_session, ledger.application, REFERRAL, "revision.signed_postponed")
 
     revise(db_session, ledger.application, REJECTION)
 
-    assert (ledger.initiative.state, total_granted(db_session, ledger.initiative)) == (
+    assert (ledger.initiative.state, sum_granted(db_session, ledger.initiative)) == (
         InitiativeState.CANCELLED,
         0,
     )
@@ -371,7 +384,7 @@ def test_revoking_a_signed_grant_claims_what_is_paid(db_session, ledger, new_cli
             assert CAUSE in plain(client.get(address).words)
 
     amounts = {STAFF: 40_000 * KR}
-    adjusting.enter_repayment(
+    adjusting.record_repayment(
         db_session, ledger.entry(), amounts=amounts, day=time.today(), to_frame=True
     )
     assert (ledger.claims, ledger.account.owed, get_frame(db_session)) == ([], 0, {})
@@ -397,7 +410,7 @@ def test_a_revised_application_survives_export_and_import(app, db_session, share
 
 def test_a_declined_grant_stays_declined_when_its_amount_is_corrected(db_session, world):
     application = board.decided(db_session, world)
-    declines.decline(
+    declines.decline_grant(
         db_session, actor=cycle.office(world), application_id=application.id, reason=""
     )
 
@@ -409,7 +422,7 @@ def test_a_declined_grant_stays_declined_when_its_amount_is_corrected(db_session
 
 
 def test_amounts_that_disagree_are_reported(db_session, ledger):
-    queries.latest_in_effect(db_session, ledger.application.id).lines[0].ore -= 1
+    queries.find_decision_in_effect(db_session, ledger.application.id).lines[0].ore -= 1
 
     violations = list_money_violations(db_session, ledger.application)
 
@@ -433,7 +446,7 @@ def test_changes_build_on_a_cut_and_are_revised_themselves(db_session, clock, ne
 
     revise(db_session, change, grant_in_part({(2017, 1): 10_000}))
     story.holds({2017: 110_000, 2018: 150_000})
-    line = payments.account(db_session, story.initiative).line(Key("Medfinansiering", 2017))
+    line = payments.get_account(db_session, story.initiative).get_line(Key("Medfinansiering", 2017))
     assert (line.left, line.moved) == (110_000 * KR, 0)
     revise(db_session, change, REJECTION)
     story.holds({2017: 100_000, 2018: 150_000})
@@ -480,7 +493,9 @@ def test_a_first_grant_is_cut_beneath_an_extension_that_only_adds(
 
 
 def test_revoking_a_grant_ends_a_running_initiative(db_session, ledger):
-    initiative_services.start(db_session, actor=ledger.office, initiative_id=ledger.initiative.id)
+    initiative_services.start_initiative(
+        db_session, actor=ledger.office, initiative_id=ledger.initiative.id
+    )
 
     revise(db_session, ledger.application, REJECTION)
 
@@ -490,6 +505,8 @@ def test_revoking_a_grant_ends_a_running_initiative(db_session, ledger):
 def test_an_imported_grant_cannot_be_revised(db_session, ledger):
     grant = EarlierGrant("Steget", "Älvby kommun", {2016: KR}, date(2016, 1, 1), date(2016, 12, 31))
     case = register.open_case(db_session, actor=ledger.office, heading="Steget")
-    imported = initiative_services.move_in(db_session, actor=None, grant=grant, case_id=case.id)
+    imported = initiative_services.import_initiative(
+        db_session, actor=None, grant=grant, case_id=case.id
+    )
 
     assert_refused(db_session, imported.application, REJECTION, "revision.moved_in")

@@ -9,7 +9,7 @@ from PIL import Image
 
 from app.association.register import services as register
 from app.association.register.domain import Confidentiality
-from app.funding.figures.domain import keeping
+from app.funding.figures.domain import snapshots
 from app.reporting.annual_report import documents, domain, queries, services
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.queries import contents as content_queries
@@ -122,9 +122,9 @@ def test_a_document_frozen_with_other_tables_is_not_said_to_have_changed(db_sess
     chapters = tuple(chapter for chapter in paper.chapters if chapter.heading != "Driftredovisning")
     document.figures_sha256 = "of other tables"
 
-    document.chapters = keeping.written(replace(paper, chapters=chapters))
+    document.chapters = snapshots.serialize_document(replace(paper, chapters=chapters))
     assert services.changed_since(db_session, document) is not None
-    document.chapters = keeping.written(replace(paper, chapters=chapters, edition=1))
+    document.chapters = snapshots.serialize_document(replace(paper, chapters=chapters, edition=1))
     assert services.changed_since(db_session, document) is None
 
 
@@ -199,5 +199,5 @@ def test_an_initiatives_page_has_accepted_words_as_the_office_left_them_and_no_s
     register.mark_case(db_session, **mark, case_id=initiative.case_id, serial=1)
     assert services.draft_of(db_session, document).pages[0].printed_texts == {}
     register.mark_case(db_session, **mark, case_id=initiative.case_id)
-    assert "Bron" not in keeping.written(services.paper_of(db_session, document))
+    assert "Bron" not in snapshots.serialize_document(services.paper_of(db_session, document))
     assert office.get(path).status_code == 404

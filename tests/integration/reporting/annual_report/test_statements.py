@@ -10,7 +10,7 @@ from app.finance.books.domain import AccountChart
 from app.finance.books.domain.outcome import Belonging
 from app.finance.statements import queries as statements
 from app.finance.statements.domain import PaperKind, checks
-from app.funding.figures.domain.exhibits import tables_in
+from app.funding.figures.domain.exhibits import iter_tables
 from app.reporting.annual_report import queries, services
 from app.reporting.annual_report.services import adopting, writing
 from tests.factories import year_documents as make
@@ -40,7 +40,7 @@ def test_tkr_is_frozen_with_the_document_and_inherited(
     office.post(f"{REPORT}/enhet", data={"unit": "tkr"})
     adopting.freeze(db_session, actor=director, document_id=document.id)
 
-    frozen = [*tables_in(queries.frozen_paper(document).chapters)]
+    frozen = [*iter_tables(queries.frozen_paper(document).chapters)]
     assert printed(frozen, "balance_requirement.total") == ["100", "–"]
     assert {table.columns[0] for table in frozen if table.key != "board"} == {"Belopp i tkr"}
     assert services.changed_since(db_session, document) is None

@@ -206,13 +206,13 @@ def test_goals_areas_and_measures_are_changed_moved_and_removed(client, send, db
 def report(session, office):
     found = create_initiative(session, office, "Växthuset", year=2016, rhythm=Rhythm.YEAR)
     found.goals = []
-    sheet = build_sheet(session, reports.schedule(session, found), 1)
+    sheet = build_sheet(session, reports.get_schedule(session, found), 1)
     answers = dict.fromkeys([*sheet.lines, "forecast"], 0) | {"happened": "Provtext"}
     answers |= {"new-women": 30, "new-men": 25, "from-af": 55, "ended-women": 15, "ended-men": 15}
     answers |= {"why-work-women": 5, "why-work-men": 9, "why-health-women": 10, "why-health-men": 6}
     which = {"actor": office, "initiative": found, "number": 1}
-    saved = reporting.save(session, version=0, answers=answers, **which)
-    reporting.send(session, version=saved.version_id, **which)
+    saved = reporting.save_report(session, version=0, answers=answers, **which)
+    reporting.send_report(session, version=saved.version_id, **which)
 
 
 def book(session, office):

@@ -167,12 +167,12 @@ def test_a_public_initiative_tells_what_accepted_reports_say(db_session, new_cli
     assert "Bedömning" in shown
 
     few = create_initiative(db_session, office, "Liten")
-    sheet = build_sheet(db_session, reports.schedule(db_session, few), 1)
+    sheet = build_sheet(db_session, reports.get_schedule(db_session, few), 1)
     answers = {key: one for key, one in invented(sheet).items() if not key.startswith("why-")}
     answers |= {"ended-women": 3, "ended-men": 0, "why-work-women": 3}
     which = {"actor": office, "initiative": few, "number": 1}
-    row = reporting.save(db_session, version=0, answers=answers, **which)
-    reporting.send(db_session, version=row.version_id, **which)
+    row = reporting.save_report(db_session, version=0, answers=answers, **which)
+    reporting.send_report(db_session, version=row.version_id, **which)
     # Those who ended in all initiatives, less this one's, would tell the other's three.
     for page in (f"/resultat/2017/insats.{found.id}", f"/beviljade-insatser/{found.id}"):
         assert "Avslutade dolt" in everybody.get(page).words

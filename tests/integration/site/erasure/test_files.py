@@ -12,7 +12,7 @@ from app.documents.screening import services as screening
 from app.documents.screening.services.scanning import scan_next_file
 from app.funding.applications import queries as applications
 from app.funding.applying.services import drafts, submissions
-from app.funding.payments.domain import Asked
+from app.funding.payments.domain import RequestContent
 from app.funding.payments.services import requesting
 from app.funding.reports.domain.sheet import is_prose
 from app.kernel.core.actor import Role
@@ -68,7 +68,7 @@ def test_an_attachment_leaves_a_submitted_application_and_its_word_document(
     own = {"actor": applicant, "application_id": application.id}
     certificate = drafts.add_file(db_session, **own, **UPLOAD)
     budget = drafts.add_file(db_session, **own, filename="Budget.txt", content=b"100 kr")
-    submission = submissions.submit(db_session, **own)
+    submission = submissions.submit_application(db_session, **own)
     receipt, answers = submission.sha256, submission.content["sections"]
     meeting = meetings.create_meeting(db_session, world)
     item = agenda.add_item(db_session, actor=director, meeting=meeting, heading="Ansökan")
@@ -88,7 +88,7 @@ def test_an_attachment_leaves_a_submitted_application_and_its_word_document(
     assert listed == [ERASED_TITLE, "Budget"]
     sent = [annex for item in summons.data["arenden"] for annex in item["bilagor"]]
     assert [annex["sha256"] for annex in sent] == [submission.file_version.sha256]
-    assert applications.files_sent(db_session, submission) == [certificate, budget]
+    assert applications.list_submitted_attachments(db_session, submission) == [certificate, budget]
     assert office.get(f"/ansokningar/{application.id}").status_code == 200
     erase(db_session, office, director, budget.file_version)  # the same rows a second time
     assert traces.verify_audit() == []
@@ -141,17 +141,19 @@ def test_a_certificate_leaves_a_payment_request_that_itself_stays_seven_years(
     initiative, owner = economy.financed(db_session, world)
     clock.stop("2017-04-10T10:00")
     actor = actor_for(owner, (Role.APPLICANT, None))
-    asked = Asked({economy.STAFF: 1_000_000}, "Löner", "Bankgiro", "670-6600", "Gunvor Hedlund")
-    request = requesting.save(
+    asked = RequestContent(
+        {economy.STAFF: 1_000_000}, "Löner", "Bankgiro", "670-6600", "Gunvor Hedlund"
+    )
+    request = requesting.save_request(
         db_session,
         actor=actor,
-        found=initiative,
+        initiative=initiative,
         version=0,
-        asked=asked,
+        content_entered=asked,
         uploads=[(FILENAME, CERTIFICATE)],
     )
     db_session.flush()
-    requesting.send(db_session, actor=actor, row=request, version=request.version_id)
+    requesting.submit_request(db_session, actor=actor, row=request, version=request.version_id)
     file = request.files[0].file_version
     record = queries.list_holding_records(db_session, file.id)[0]
     own = {"actor": director, "record_id": record.id}

@@ -19,7 +19,7 @@ from app.finance.budget.services import consulting
 from app.funding.applications.domain import ApplicationState
 from app.funding.applying.services import completions, questions, submissions
 from app.funding.payments import queries as payments
-from app.funding.payments.domain import Asked
+from app.funding.payments.domain import RequestContent
 from app.funding.payments.services import adjusting, requesting
 from app.funding.reports import services as reports
 from app.kernel.core.actor import Role
@@ -77,15 +77,19 @@ def test_a_question_its_answer_and_the_answer_to_a_completion(db_session, direct
     application = create_application(db_session, applicant=user.person)
     applicant = {"actor": actor_for(user, (Role.APPLICANT, None)), "application_id": application.id}
     office = applicant | {"actor": director}
-    submissions.submit(db_session, **applicant)
+    submissions.submit_application(db_session, **applicant)
     due_on = date(2017, 3, 1)
-    completions.request(db_session, points=[("budget", "Förklara")], due_on=due_on, **office)
-    other = questions.ask(db_session, text="Det gäller", **applicant)
-    question = questions.ask(db_session, text=MARKED, wanted_until=date(2017, 3, 9), **applicant)
+    completions.request_completion(
+        db_session, points=[("budget", "Förklara")], due_on=due_on, **office
+    )
+    other = questions.ask_question(db_session, text="Det gäller", **applicant)
+    question = questions.ask_question(
+        db_session, text=MARKED, wanted_until=date(2017, 3, 9), **applicant
+    )
     asking = find_last_record(db_session)
-    questions.answer(db_session, question_id=question.id, text=f"Hälsa {NAME}", **office)
+    questions.answer_question(db_session, question_id=question.id, text=f"Hälsa {NAME}", **office)
     answering, message = find_last_record(db_session), outbox()[-1]
-    completion = completions.answer(db_session, text=f"Svar: {MARKED}", **applicant)
+    completion = completions.submit_completion(db_session, text=f"Svar: {MARKED}", **applicant)
     record = find_last_record(db_session)
     file = {"record_id": record.id, "file_version_id": record.files[1].file_version_id}
 
@@ -104,32 +108,38 @@ def test_the_reasons_for_returning_a_payment_request_and_for_a_claim(
     initiative, user = economy.financed(db_session, world)
     clock.stop("2017-04-10T10:00")
     owner = actor_for(user, (Role.APPLICANT, None))
-    amounts = Asked({economy.STAFF: 1_000_000}, "Löner", "Bankgiro", "670-6600", "Gunvor Hedlund")
-    request = requesting.save(db_session, actor=owner, found=initiative, version=0, asked=amounts)
+    amounts = RequestContent(
+        {economy.STAFF: 1_000_000}, "Löner", "Bankgiro", "670-6600", "Gunvor Hedlund"
+    )
+    request = requesting.save_request(
+        db_session, actor=owner, initiative=initiative, version=0, content_entered=amounts
+    )
     records = []
     for note in (f"Stryk {NAME}", MARKED):  # the first is left only in the log and the e-mail
         db_session.flush()
-        requesting.send(db_session, actor=owner, row=request, version=request.version_id)
+        requesting.submit_request(db_session, actor=owner, row=request, version=request.version_id)
         db_session.flush()
         own = {"actor": director, "row": request, "version": request.version_id}
-        requesting.send_back(db_session, note=note, **own)
+        requesting.return_request(db_session, note=note, **own)
         records.append(find_last_record(db_session))
 
     def enter(note):
         db_session.flush()
-        version = payments.version(db_session, initiative)
-        return adjusting.Adjusting(director, initiative, version, note)
+        version = payments.get_account_version(db_session, initiative)
+        return adjusting.Adjustment(director, initiative, version, note)
 
     earlier = {"amounts": {economy.RENT: 500_000}, "day": date(2017, 4, 3)}
-    payment = adjusting.enter_earlier(db_session, enter("Förskott"), **earlier)
+    payment = adjusting.record_earlier_payment(db_session, enter("Förskott"), **earlier)
     # As a settlement does, with one reason for both.
-    adjusting.release(db_session, enter(f"Lön till {NAME}"), amounts={economy.RENT: 100_000})
+    adjusting.release_to_frame(
+        db_session, enter(f"Lön till {NAME}"), amounts={economy.RENT: 100_000}
+    )
     claim = adjusting.Claim(100_000, date(2017, 6, 1), "Bankgiro", "670-6600")
-    adjusting.claim_back(db_session, enter(f"Lön till {NAME}"), claim=claim)
+    adjusting.claim_repayment(db_session, enter(f"Lön till {NAME}"), claim=claim)
 
     erase_and_assert_no_trace(db_session, director, *records, find_last_record(db_session))
 
-    (claimed,) = payments.claims(db_session, initiative)
+    (claimed,) = payments.list_outstanding_claims(db_session, initiative)
     assert (claimed.ore, claimed.note, payment.note) == (100_000, ERASED_TEXT, "Förskott")
 
 
@@ -165,11 +175,11 @@ def test_the_reasons_for_returning_and_for_correcting_a_report(db_session, direc
     report = report_factories.send_report(db_session, director, initiative)
     first = find_last_record(db_session)
     own = {"actor": director, "initiative": initiative, "number": report.number}
-    reports.send_back(db_session, version=report.version_id, reason=MARKED, **own)
+    reports.return_report(db_session, version=report.version_id, reason=MARKED, **own)
     db_session.flush()
     answers = report.answers | {"reason": f"{NAME} är borttagen"}
-    reports.save(db_session, version=report.version_id, answers=answers, **own)
-    reports.send(db_session, version=report.version_id, **own)
+    reports.save_report(db_session, version=report.version_id, answers=answers, **own)
+    reports.send_report(db_session, version=report.version_id, **own)
 
     erase_and_assert_no_trace(db_session, director, first, find_last_record(db_session))
 

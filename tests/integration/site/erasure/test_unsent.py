@@ -120,7 +120,7 @@ def test_a_login_has_ten_open_drafts_and_begins_twenty_a_day(
         with pytest.raises(DomainError, match="too_many_drafts"):
             begin(1)
         for draft in open_drafts:
-            submissions.withdraw(db_session, actor=applicant, application_id=draft.id)
+            submissions.withdraw_application(db_session, actor=applicant, application_id=draft.id)
     with pytest.raises(DomainError, match="too_many_new_drafts"):
         begin(1)
     clock.move(days=1)

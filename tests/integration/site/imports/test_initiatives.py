@@ -33,7 +33,9 @@ KR = 100
 
 def frame(session):
     session.expire_all()
-    return {year: ore // KR for year, ore in frame_queries.frame_facts(session).decided.items()}
+    return {
+        year: ore // KR for year, ore in frame_queries.load_frame_facts(session).decided.items()
+    }
 
 
 def take_back(office, done):
@@ -47,7 +49,7 @@ def test_they_count_at_once_raise_nothing_and_can_be_taken_back(
     done = press(office, bring(office, LIST))
     granted = {2024: 1_100_000, 2025: 2_345_500, 2026: 500_000}
     assert frame(db_session) == granted
-    road, _, _, door = queries.every(db_session)
+    road, _, _, door = queries.list_all_initiatives(db_session)
     assert (road.state, door.state, road.case.number) == ("running", "ended", "2024-31")
     assert "§ 61, 2023-12-08" in office.get("/ansokningar/ram").words
     assert "Gröna rummet" in office.get("/insatser").words
@@ -62,9 +64,12 @@ def test_they_count_at_once_raise_nothing_and_can_be_taken_back(
     assert "importerade insatser är inte med" in office.get("/ansokningar/statistik").words
     assert "2024: 1 100 000 kr" in office.get("/ansokningar/ram").words
     assert "kom tidigare: Öppen ingång." in office.get("/rapporter/laget?ar=2025").words
-    assert door not in payments.payments_missing(db_session)
+    assert door not in payments.list_with_missing_payments(db_session)
     send_due_reminders(db_session)
-    assert (outbox(), reports.behind(db_session, date(2025, 11, 3))) == ([], [])
+    assert (outbox(), reports.list_possibly_late_schedules(db_session, date(2025, 11, 3))) == (
+        [],
+        [],
+    )
     assert "Vägval Björkå finns redan" in bring(office, TEXT).words
 
     take_back(office, done)
@@ -79,7 +84,7 @@ def test_they_count_at_once_raise_nothing_and_can_be_taken_back(
 
 def test_the_paragraph_leads_to_the_minutes_that_came_along(db_session, office):
     press(office, bring(office, LIST, DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.docx"))
-    own = f"/insatser/{queries.every(db_session)[0].id}"
+    own = f"/insatser/{queries.list_all_initiatives(db_session)[0].id}"
     page = office.get(own)
     (way,) = (one.get("href") for one in page.tree.iter("a") if one.text == "§ 5")
     assert "Vägval" in office.get(way).words
@@ -97,7 +102,7 @@ def test_each_gets_a_case_of_its_own_and_no_number_of_the_series(db_session, off
         ),
     ]
     press(office, bring(office, kind="initiatives", text="\n".join(rows)))
-    every = queries.every(db_session)
+    every = queries.list_all_initiatives(db_session)
     assert [one.case.number for one in every] == ["2025-01", "2025-01-1", "Insats-1", "Insats-2"]
     for page in (f"/insatser/{every[0].id}", f"/insatser/{every[0].id}/pengar", "/ansokningar/ram"):
         assert "Tidigare beslut" in office.get(page).words
@@ -113,7 +118,7 @@ def test_a_later_round_of_the_same_name_is_another_and_may_not_have_begun(db_ses
                 text=f"Vägval, Björkå kommun. {period}. Beviljat 90 000 kr.",
             ),
         )
-    assert [one.state for one in queries.every(db_session)] == ["ended", "agreed"]
+    assert [one.state for one in queries.list_all_initiatives(db_session)] == ["ended", "agreed"]
 
 
 class Moved(Story):
@@ -171,7 +176,7 @@ def test_a_contact_reports_requests_and_changes(db_session, clock, new_client, s
         giro="Bankgiro 5050-1055",
         **{now: "150 000"},
     )
-    assert payments.requests(db_session, story.initiative)[0].ore == 150_000 * KR
+    assert payments.list_requests(db_session, story.initiative)[0].ore == 150_000 * KR
 
     story.on("2018-01-10")
     report = send_report(db_session, story.actor, story.initiative, accept=True)
@@ -207,6 +212,6 @@ def test_an_initiative_and_the_register_share_a_case_however_its_number_is_writt
         )
         assert counters.get_last(db_session, "case:2025") == 7
 
-    (one,) = queries.every(db_session)
+    (one,) = queries.list_all_initiatives(db_session)
     assert list(register.list_unvoided_cases(db_session)) == [one.case]
     assert one.case.heading == "Ansökan om Vägen"

@@ -31,10 +31,10 @@ def test_nothing_is_saved_until_statuses_are_mapped_and_totals_confirmed(db_sess
     answered = choose(office, review, db_session, "Vilande", "yes")
     mapped = choose(office, answered, db_session, "Äskat 2026", "2026")
     assert "Kontrollera summorna" in press(office, answered).words  # those that it showed are old
-    assert initiatives.every(db_session) == []
+    assert initiatives.list_all_initiatives(db_session) == []
 
     press(office, mapped)
-    names = sorted(initiative.name for initiative in initiatives.every(db_session))
+    names = sorted(initiative.name for initiative in initiatives.list_all_initiatives(db_session))
     assert names == ["Lotsen", "Trappan"]
     db_session.expire_all()
     assert db_session.execute(select(MovePart.source, MovePart.mapping)).all() == [({}, {})]

@@ -87,9 +87,9 @@ def test_an_applicant_has_a_daily_number_of_questions_comments_and_submissions(
     for name, most in (("QUESTIONS", 1), ("COMMENTS", 1), ("SUBMISSIONS", 1)):
         lower(monkeypatch, limits, name, most)
     acts = [
-        lambda: questions.ask(db_session, **at, text="Hur?"),
+        lambda: questions.ask_question(db_session, **at, text="Hur?"),
         lambda: collaborators.add_comment(db_session, **at, key="initiative", text="Bra."),
-        lambda: submissions.submit(
+        lambda: submissions.submit_application(
             db_session, actor=applicant, application_id=create_application(db_session).id
         ),
     ]

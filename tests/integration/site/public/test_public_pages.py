@@ -140,7 +140,7 @@ def test_rule_gdpr_what_was_masked_is_told_by_no_other_way(client, db_session, g
         page = client.get(address)
         assert page.status_code == 200
         assert "Vägen vidare" not in page.text, address
-    assert grants.unnamed(db_session) == {granted.id}
+    assert grants.get_unnamed_application_ids(db_session) == {granted.id}
 
 
 def test_rule_gdpr_a_mask_outlasts_a_later_paragraph(db_session, granted, publish):
@@ -148,13 +148,13 @@ def test_rule_gdpr_a_mask_outlasts_a_later_paragraph(db_session, granted, publis
 
     revise(db_session, granted, FULL_GRANT, record_later_paragraph(db_session, granted))
 
-    assert grants.unnamed(db_session) == {granted.id}
+    assert grants.get_unnamed_application_ids(db_session) == {granted.id}
 
 
 def test_rule_gdpr_a_masked_paragraph_that_still_names_a_grant_keeps_its_summary_back(
     client, db_session, granted, publish
 ):
-    summary = grants.granted(db_session)[0].summary
+    summary = grants.list_public_grants(db_session)[0].summary
     assert summary in client.get(GRANTS[0]).words
 
     publish(place=4, part="", text="bevilja", kind=Kind.PERSONAL_DATA)

@@ -15,7 +15,7 @@ from app.documents.files import services as files
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.models import Application
 from app.funding.applying.services import drafts
-from app.funding.payments.domain import Asked
+from app.funding.payments.domain import RequestContent
 from app.funding.payments.services import requesting
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Role
@@ -188,16 +188,20 @@ def test_a_payment_request_is_due_only_when_handled_and_is_never_ticked_in_advan
     initiative, user = economy.financed(db_session, world)
     clock.stop("2017-04-10T10:00")
     owner = actor_for(user, (Role.APPLICANT, None))
-    amounts = Asked({economy.STAFF: 1_000_000}, "Löner", "Bankgiro", "670-6600", "Gunvor Hedlund")
-    request = requesting.save(db_session, actor=owner, found=initiative, version=0, asked=amounts)
+    amounts = RequestContent(
+        {economy.STAFF: 1_000_000}, "Löner", "Bankgiro", "670-6600", "Gunvor Hedlund"
+    )
+    request = requesting.save_request(
+        db_session, actor=owner, initiative=initiative, version=0, content_entered=amounts
+    )
     db_session.flush()
-    requesting.send(db_session, actor=owner, row=request, version=request.version_id)
+    requesting.submit_request(db_session, actor=owner, row=request, version=request.version_id)
     term = TERM._replace(years=7)
     services.set_term(db_session, actor=director, key=Disposable.PAYMENTS, term=term)
     clock.stop("2025-01-02T10:00")
     assert due.list_due(db_session, Disposable.PAYMENTS, term) == []
 
-    requesting.refuse(
+    requesting.refuse_request(
         db_session, actor=director, row=request, version=request.version_id, note="Sen"
     )
 

@@ -45,7 +45,7 @@ def nora(db_session, world, client, outbox):
 
 
 def tidy(session):
-    sign_ups.tidy(session)
+    sign_ups.delete_old_sign_ups(session)
     delete_unused_logins(session)
     session.commit()
 

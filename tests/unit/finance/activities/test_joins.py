@@ -1,10 +1,14 @@
 """What a joined project counts as."""
 
 from app.finance.activities.domain import Activities
-from app.funding.ledger.domain.activities import funded, label_activities, project
+from app.funding.ledger.domain.activities import (
+    build_funded_activity,
+    build_project_activity,
+    label_activities,
+)
 
-FIRST, SECOND = project("Lotsen", 1), project("Bron", 2)
-GRANT = funded("Bron", initiative_id=7, case_number="2026/0012")
+FIRST, SECOND = build_project_activity("Lotsen", 1), build_project_activity("Bron", 2)
+GRANT = build_funded_activity("Bron", initiative_id=7, case_number="2026/0012")
 STORED = {1: FIRST, 2: SECOND, 3: GRANT}
 
 

@@ -15,13 +15,13 @@ from app.finance.books.domain.outcome import (
     whole_kronor,
 )
 from app.finance.books.domain.parsed import Balances, ParsedFile
-from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, funded
+from app.funding.ledger.domain.activities import ADMINISTRATION, UNALLOCATED, build_funded_activity
 from app.kernel.core.money import sum_by_key
 from tests.factories.books import BUREAU, DATA, OPEN, printed_rows, rows_of, sie
 
 MEMBERS = ("Region Norrbotten", "Luleå kommun", "Piteå kommun", "Boden kommun", "Älvsbyns kommun")
 LINES = all_lines(member_line(number, name) for number, name in enumerate(MEMBERS))
-STEPS = funded("Stegen", initiative_id=7)
+STEPS = build_funded_activity("Stegen", initiative_id=7)
 
 
 def outcome(

@@ -10,11 +10,14 @@ from app.finance.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, all_li
 from app.finance.budget.domain import pasting, weighing
 from app.finance.budget.domain import plan as rules
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
-from app.funding.ledger.domain.activities import funded
+from app.funding.ledger.domain.activities import build_funded_activity
 from app.kernel.core.errors import DomainError
 
 LINES = all_lines([member_line(4, "Älvby kommun")])
-STEPS, FREE = BudgetItem.of(funded("Stegen", initiative_id=7)), BudgetItem(INDIVIDUAL)
+STEPS, FREE = (
+    BudgetItem.of(build_funded_activity("Stegen", initiative_id=7)),
+    BudgetItem(INDIVIDUAL),
+)
 
 
 def plan(amounts):

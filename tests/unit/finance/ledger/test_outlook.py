@@ -16,10 +16,10 @@ from app.finance.books.domain.outcome import find_purpose
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
 from app.finance.ledger.domain.outlook import OutlookColumn, build_outlook, hindsight
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
-from app.funding.ledger.domain.activities import funded, project
+from app.funding.ledger.domain.activities import build_funded_activity, build_project_activity
 
 LINES = all_lines([member_line(4, "Älvby kommun")])
-STEPS = BudgetItem.of(funded("Stegen", initiative_id=7))
+STEPS = BudgetItem.of(build_funded_activity("Stegen", initiative_id=7))
 AUTUMN, YEAR_END = date(2026, 8, 31), date(2026, 12, 31)
 PLAN = BudgetPlan(1, 2026, 1, BudgetState.ADOPTED, "§ 1", None, {}, LINES)
 
@@ -124,7 +124,7 @@ def test_the_forecast_is_the_owners_within_the_grant_until_the_books_know_better
 
 
 def test_two_initiatives_of_one_name_stay_two_and_nothing_is_left_without_a_budget():
-    again = BudgetItem.of(funded("Stegen", initiative_id=8))
+    again = BudgetItem.of(build_funded_activity("Stegen", initiative_id=8))
     every = [*posts(STEPS, granted=1), *posts(again, granted=2)]
 
     assert column(outlook(every)) == {STEPS: 100, again: 200}
@@ -159,7 +159,7 @@ def test_a_forecast_is_not_judged_until_its_year_is_booked():
 
 
 def test_a_name_never_joins_two_activities_but_the_office_is_asked():
-    planned = BudgetItem.of(project("Stegen", 3))
+    planned = BudgetItem.of(build_project_activity("Stegen", 3))
 
     year = outlook([*posts(planned, budget=300), *posts(STEPS, granted=250)], budget=PLAN)
 
@@ -180,4 +180,4 @@ def test_whole_books_that_name_no_initiative_give_it_neither_an_outcome_nor_a_fo
 
     measures = (Measure.BOOKED, Measure.FORECAST)
     assert [ledger.amount(measure, 2026, STEPS.activity) for measure in measures] == [None, None]
-    assert [ledger.for_initiatives(measure, 2026) for measure in measures] == [200_00, 200_00]
+    assert [ledger.sum_for_initiatives(measure, 2026) for measure in measures] == [200_00, 200_00]

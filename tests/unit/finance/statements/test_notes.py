@@ -12,9 +12,9 @@ import pytest
 from app.finance.books.domain import showing
 from app.finance.books.domain.outcome import AccountPost
 from app.finance.statements.domain import accounts, checks, fields, notes, thousands
-from app.funding.figures.documents import workbook
-from app.funding.figures.domain import keeping
-from app.funding.figures.domain.exhibits import Chart, Row, RowWeight, Table, count_cell
+from app.funding.figures.documents import build_workbook
+from app.funding.figures.domain import snapshots
+from app.funding.figures.domain.exhibits import Chart, Row, RowWeight, Table, build_count_cell
 from tests.factories.statements import KR, LINES, booked, plain, printed, put_in, tables
 
 OPENING = {
@@ -240,7 +240,7 @@ def test_rule_last_notices_a_gain_that_is_no_longer_unrealised():
 
 def test_newer_tables_are_no_change_to_a_frozen_document():
     frozen = five_note_tables(TABLES)
-    assert keeping.changed(frozen, checks.drop_newer_tables(TABLES, frozen)) == []
+    assert snapshots.list_changed_tables(frozen, checks.drop_newer_tables(TABLES, frozen)) == []
 
 
 def test_last_years_cash_flow_begins_where_the_year_before_ended():
@@ -261,13 +261,15 @@ def test_tables_in_tkr_keep_their_ore():
     converted = [*map(thousands.convert, TABLES)]
     assert printed(converted, "balance_requirement.total") == ["−264", "32"]
     assert {table.columns[0] for table in converted} == {"Belopp i tkr"}
-    assert keeping.digest(converted) == keeping.digest(TABLES)
+    assert snapshots.hash_figures(converted) == snapshots.hash_figures(TABLES)
     assert [*checks.changed(tables(booked(2025, cash=1), NOW), converted, 2025)] == []
 
 
 def test_a_workbook_in_tkr_holds_thousands():
     table = thousands.convert(checks.Cells(TABLES).tables["balance_requirement"])
-    sheet = openpyxl.load_workbook(BytesIO(workbook("Bokslut", [table], date(2025, 3, 1)))).active
+    sheet = openpyxl.load_workbook(
+        BytesIO(build_workbook("Bokslut", [table], date(2025, 3, 1)))
+    ).active
     assert [cell.value for cell in sheet[sheet.max_row]] == ["Balanskravsresultat", -264, 32.4]
 
 
@@ -280,7 +282,7 @@ def test_the_remark_on_rounding_follows_the_unit(ore, remark):
 
 
 def test_a_unit_in_the_caption_is_changed_and_counts_are_left_alone():
-    money = Row("a", "A", (showing.printed(140_000), count_cell(1400)))
+    money = Row("a", "A", (showing.printed(140_000), build_count_cell(1400)))
     rows = (money, replace(money, key="sum", weight=RowWeight.SUM))
     table = Table("budget", "Budget 2025, kronor", ("Post", "Budget", "Antal"), rows)
     chart = thousands.convert(Chart(table, (0,), ""))

@@ -17,7 +17,7 @@ from app.finance.books.models import Book, Placement
 from app.finance.books.queries import of_book
 from app.finance.statements.domain import checks
 from app.funding.figures.domain.exhibits import Unit
-from app.funding.ledger.domain.activities import project
+from app.funding.ledger.domain.activities import build_project_activity
 from tests.factories.statements import KR, LINES, expected, plain, put_in, tables
 
 DATA = Path(__file__).parents[3] / "data" / "books"
@@ -41,7 +41,7 @@ PLACES = {
     ),
 }
 PROJECTS = {
-    number: project(name, number)
+    number: build_project_activity(name, number)
     for number, name in {
         10: "Arena Ungdom",
         20: "Rehab Team 30+",

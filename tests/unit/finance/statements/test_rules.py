@@ -28,12 +28,12 @@ from app.finance.statements.domain.initiatives import (
     annex,
     unsettled,
 )
-from app.funding.figures.domain import FigureCount, Gender, Measure, with_usual
+from app.funding.figures.domain import FigureCount, Gender, Measure, merge_with_default_choices
 from app.funding.figures.domain.goals import GoalVerdict
 from app.funding.figures.domain.goals import JudgedGoal as Goal
 from app.funding.ledger.domain import Entry, Stage
-from app.funding.ledger.domain.activities import project
-from app.funding.reports.domain.results import results
+from app.funding.ledger.domain.activities import build_project_activity
+from app.funding.reports.domain.results import compute_participant_results
 from tests.factories import statements
 from tests.factories.statements import (
     KR,
@@ -49,7 +49,11 @@ from tests.factories.statements import (
 
 LAST = booked(2023, state=900, rent=800, cash=500)
 NOW = booked(2024, on_initiative(1, 600), state=1000, rent=100, cash=900, suppliers=100)
-ACTIVITIES = {"Växthuset": initiative(1), "Samkraft": initiative(2), "Ny": project("Ny", 3)}
+ACTIVITIES = {
+    "Växthuset": initiative(1),
+    "Samkraft": initiative(2),
+    "Ny": build_project_activity("Ny", 3),
+}
 
 
 def expected(heading, **named):
@@ -214,7 +218,13 @@ def reported(women, men, *, said=("", "10 av 10, bland dem Åsa", 10, 10)):
         Reported(2, "Samkraft", "", (), False),
     ]
     return Participation(
-        2024, initiatives, results({1: counts}, with_usual([]), year=2024, least=5), "", ()
+        2024,
+        initiatives,
+        compute_participant_results(
+            {1: counts}, merge_with_default_choices([]), year=2024, least=5
+        ),
+        "",
+        (),
     )
 
 
@@ -368,7 +378,7 @@ def test_the_annex_has_last_years_participants_also_of_initiatives_that_ended_th
     counts = {
         key: [FigureCount(Measure.NEW, day, day, n, Gender.MEN)] for key, n in ((1, 9), (3, 6))
     }
-    last = results(counts, with_usual([]), year=2023, least=5)
+    last = compute_participant_results(counts, merge_with_default_choices([]), year=2023, least=5)
     made = annex(replace(reported(20, 8), before=Earlier({**NAMES, 3: "Bron"}, last)))[1:2]
     assert made[0].columns[-1] == "Deltagare 2023"
     assert printed(made, "participants.initiative-3") == [*"––––––", "6"]

@@ -11,9 +11,9 @@ from app.funding.agreements.domain import (
     PlannedPayment,
     PlannedReport,
     Terms,
-    shortcomings,
-    usual_payments,
-    usual_reports,
+    build_default_payments,
+    build_default_reports,
+    check_terms,
 )
 from app.funding.applications.domain.budget import ApplicationBudget, Cost
 
@@ -66,13 +66,13 @@ def _budget(**amounts: int) -> ApplicationBudget:
 )
 def test_rule_agr_everything_that_does_not_add_up_is_named(changes, codes):
     """Rule AGR."""
-    found = shortcomings(replace(WHOLE, **changes), granted=GRANTED, starts_on=STARTS)
+    found = check_terms(replace(WHOLE, **changes), granted=GRANTED, starts_on=STARTS)
     assert [fault.code for fault in found] == codes
 
 
 def test_the_usual_days_and_payments_fit():
     ends = date(2018, 6, 30)
-    reports, payments = usual_reports(STARTS, ends), usual_payments(GRANTED, STARTS)
+    reports, payments = build_default_reports(STARTS, ends), build_default_payments(GRANTED, STARTS)
     assert [report.due_on for report in reports] == [
         date(2017, 8, 15),
         date(2018, 1, 15),
@@ -81,4 +81,4 @@ def test_the_usual_days_and_payments_fit():
     assert [report.final for report in reports] == [False, False, True]
     assert payments == (PlannedPayment(STARTS, 300), PlannedPayment(date(2018, 2, 15), 100))
     usual = replace(WHOLE, reports=reports, payments=payments)
-    assert shortcomings(usual, granted=GRANTED, starts_on=STARTS) == []
+    assert check_terms(usual, granted=GRANTED, starts_on=STARTS) == []

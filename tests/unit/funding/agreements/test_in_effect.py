@@ -8,9 +8,9 @@ from datetime import date
 from app.funding.agreements.domain import (
     GrantedLine,
     PlannedReport,
-    counting,
-    granted_lines,
-    report_days,
+    list_effective_agreements,
+    merge_report_days,
+    sum_granted_lines,
 )
 from app.funding.applications.domain.budget import ASSOCIATION, ApplicationBudget, Cost
 
@@ -29,25 +29,25 @@ HALFWAY, LAST = PlannedReport(date(2018, 8, 15)), PlannedReport(date(2019, 5, 30
 
 def test_one_that_restates_takes_the_place_of_all_before_it():
     instead = Signed(date(2018, 10, 1), restates=True)
-    assert counting([FIRST, LATER]) == [FIRST, LATER]
-    assert counting([FIRST, instead, LATER]) == [instead, LATER]
-    assert counting([]) == []
+    assert list_effective_agreements([FIRST, LATER]) == [FIRST, LATER]
+    assert list_effective_agreements([FIRST, instead, LATER]) == [instead, LATER]
+    assert list_effective_agreements([]) == []
 
 
 def test_a_later_final_report_takes_the_place_of_the_one_to_come():
     new = (PlannedReport(date(2019, 8, 15)), PlannedReport(date(2020, 5, 30), final=True))
-    assert report_days([(FIRST, (HALFWAY, LAST)), (LATER, new)]) == [HALFWAY, *new]
-    assert report_days([(FIRST, (HALFWAY, LAST)), (LATER, ())]) == [HALFWAY, LAST]
+    assert merge_report_days([(FIRST, (HALFWAY, LAST)), (LATER, new)]) == [HALFWAY, *new]
+    assert merge_report_days([(FIRST, (HALFWAY, LAST)), (LATER, ())]) == [HALFWAY, LAST]
 
 
 def test_a_final_report_that_was_due_already_stays():
     late = Signed(date(2019, 6, 15))
     new = (PlannedReport(date(2020, 5, 30), final=True),)
-    assert report_days([(FIRST, (HALFWAY, LAST)), (late, new)]) == [HALFWAY, LAST, *new]
+    assert merge_report_days([(FIRST, (HALFWAY, LAST)), (late, new)]) == [HALFWAY, LAST, *new]
 
 
 def test_a_day_in_two_agreements_is_one_report():
-    assert report_days([(FIRST, (HALFWAY, LAST)), (LATER, (HALFWAY,))]) == [HALFWAY, LAST]
+    assert merge_report_days([(FIRST, (HALFWAY, LAST)), (LATER, (HALFWAY,))]) == [HALFWAY, LAST]
 
 
 def test_budgets_are_added_cost_by_cost():
@@ -60,7 +60,7 @@ def test_budgets_are_added_cost_by_cost():
     more = ApplicationBudget(
         costs=(Cost("staff", "Samordnare", ASSOCIATION, {"2019": 100, "2020": 200}),)
     )
-    assert granted_lines([first, more]) == (
+    assert sum_granted_lines([first, more]) == (
         GrantedLine("Samordnare", 2018, 300),
         GrantedLine("Samordnare", 2019, 400),
         GrantedLine("Samordnare", 2020, 200),

@@ -7,30 +7,30 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from app.devtools.seed_applications import VAGEN_VIDARE
-from app.funding.applications.domain.answers import MAX_ROWS, read_answers, read_value
-from app.funding.applications.domain.budget import answers_of, budget_of
-from app.funding.applications.domain.form import Field, Sort
-from app.funding.applications.domain.refusals import AnswersRefused, Faults
-from app.funding.applications.domain.tailoring import TailoredForm, section, sections
+from app.funding.applications.domain.answers import MAX_ROWS, parse_answer, parse_answers
+from app.funding.applications.domain.budget import read_budget, serialize_budget
+from app.funding.applications.domain.form import Field, FieldType
+from app.funding.applications.domain.refusals import AnswerErrorList, AnswersRefused
+from app.funding.applications.domain.tailoring import TailoredForm, find_section, list_sections
 from app.kernel.core.errors import format_reasons
 
 
 def read(key, given):
-    return read_answers(section(TailoredForm(1), key), given)
+    return parse_answers(find_section(TailoredForm(1), key), given)
 
 
 def codes(key, given):
     return [(fault.path, fault.code) for fault in read(key, given)[1]]
 
 
-@pytest.mark.parametrize("page", sections(TailoredForm(1)), ids=lambda page: page.key)
+@pytest.mark.parametrize("page", list_sections(TailoredForm(1)), ids=lambda page: page.key)
 def test_vagen_vidare_is_kept_as_it_is(page):
-    assert read_answers(page, VAGEN_VIDARE[page.key]) == (VAGEN_VIDARE[page.key], ())
+    assert parse_answers(page, VAGEN_VIDARE[page.key]) == (VAGEN_VIDARE[page.key], ())
 
 
-@pytest.mark.parametrize("page", sections(TailoredForm(1)), ids=lambda page: page.key)
+@pytest.mark.parametrize("page", list_sections(TailoredForm(1)), ids=lambda page: page.key)
 def test_nothing_is_required_while_writing(page):
-    assert read_answers(page, {})[1] == ()
+    assert parse_answers(page, {})[1] == ()
 
 
 def test_numbers_get_their_usual_form_and_empty_answers_go_away():
@@ -159,11 +159,11 @@ def budget(**changes):
 
 def test_the_budget_of_vagen_vidare_adds_up_and_round_trips():
     kept, _ = read("budget", VAGEN_VIDARE["budget"])
-    found = budget_of(kept)
+    found = read_budget(kept)
 
     assert (found.total_cost, found.total_financing) == (1_424_373_400, 1_424_373_400)
     assert found.total_applied == 60_000_000
-    assert answers_of(found) == kept
+    assert serialize_budget(found) == kept
 
 
 @pytest.mark.parametrize(
@@ -259,18 +259,18 @@ ANYTHING = st.recursive(
 )
 
 
-@pytest.mark.parametrize("page", sections(TailoredForm(1)), ids=lambda page: page.key)
+@pytest.mark.parametrize("page", list_sections(TailoredForm(1)), ids=lambda page: page.key)
 @given(st.data())
 @settings(max_examples=25)
 def test_whatever_comes_is_kept_or_refused_and_what_is_kept_stays_the_same(page, data):
     names = [field.name for field in page.fields] or ["periods", "costs", "financing", "applied"]
     given = data.draw(mappings(names, ANYTHING))
 
-    kept, faults = read_answers(page, given)
+    kept, faults = parse_answers(page, given)
 
     assert all(fault.text for fault in faults)
     if not faults:
-        assert read_answers(page, kept) == (kept, ())
+        assert parse_answers(page, kept) == (kept, ())
 
 
 @given(mappings(["costs", "periods", "financing", "applied"], st.none()))
@@ -283,9 +283,9 @@ def test_a_budget_of_nothing_is_empty(given):
 
 @pytest.mark.parametrize(("value", "kept", "faults"), [(5, 5, 0), ("5", None, 1), (None, None, 0)])
 def test_an_amount_in_euro_is_whole(value, kept, faults):
-    found = Faults()
+    found = AnswerErrorList()
 
-    assert read_value(Field("euro", "Belopp", Sort.EURO), value, ("euro",), found) == kept
+    assert parse_answer(Field("euro", "Belopp", FieldType.EURO), value, ("euro",), found) == kept
     assert len(found) == faults
 
 

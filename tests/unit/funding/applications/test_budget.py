@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app.funding.applications.domain.budget import payer_of
+from app.funding.applications.domain.budget import parse_financier
 
 
 @pytest.mark.parametrize(
@@ -21,4 +21,4 @@ from app.funding.applications.domain.budget import payer_of
     ],
 )
 def test_the_association_is_known_as_payer_however_it_is_called(typed, payer):
-    assert payer_of(typed) == payer
+    assert parse_financier(typed) == payer

@@ -11,14 +11,20 @@ from hypothesis import strategies as st
 
 from app.funding.agreements.domain import (
     PlannedPayment,
-    changed_payments,
-    changed_reports,
-    usual_reports,
+    build_changed_payments,
+    build_changed_reports,
+    build_default_reports,
 )
 from app.funding.applications.domain import DecisionKind, changes
 from app.funding.applications.domain.changes import Change, Grant, Topic
 from app.funding.applications.domain.tailoring import Rhythm
-from app.funding.rulings.domain import Matter, Ruling, changed_lines, check_ruling, with_end
+from app.funding.rulings.domain import (
+    Matter,
+    Ruling,
+    build_change_lines,
+    normalise_end_date,
+    validate_ruling,
+)
 from app.kernel.core.errors import DomainError
 
 LINES = ((("Personal", 2017), 30_000), (("Personal", 2018), 50_000), (("Resor", 2018), 20_000))
@@ -29,9 +35,9 @@ PLAN = (PlannedPayment(date(2017, 4, 3), 30_000), PlannedPayment(date(2018, 9, 1
 def lacks(topic, paid=None, **typed) -> list[str]:
     change = Change(Topic(topic), BEFORE)
     days = {name: typed.pop(name) for name in ("starts_on", "ends_on") if name in typed}
-    amounts = changes.first_amounts(change) | typed if change.has_amounts else {}
+    amounts = changes.build_initial_amounts(change) | typed if change.has_amounts else {}
     content = {"change": days, "amounts": amounts, "organisation": typed}
-    return [" ".join(one.text.split()) for one in changes.lacks(change, content, paid or {})]
+    return [" ".join(one.text.split()) for one in changes.check_change(change, content, paid or {})]
 
 
 @pytest.mark.parametrize(
@@ -77,12 +83,12 @@ def test_the_whole_form_refuses_what_it_would_not_carry_out():
         "initiative": {"kind": "change", "starts_on": "2017-05-01", "ends_on": "2018-06-30"},
         "organisation": {"organisation_number": "894701-8480"},
     }
-    found = changes.whole_form_lacks(BEFORE, content, starts_as=BEFORE.starts_on)
+    found = changes.check_full_form_change(BEFORE, content, inherited_starts_on=BEFORE.starts_on)
     assert [one.field for one in found] == ["organisation_number", "starts_on", "ends_on"]
 
 
 def test_less_than_is_reported_as_used_is_pointed_out():
-    (one,) = changes.remarks(Change(Topic.CANCEL, BEFORE), {}, {("Resor", 2018): 100})
+    (one,) = changes.list_change_warnings(Change(Topic.CANCEL, BEFORE), {}, {("Resor", 2018): 100})
     assert (one.level, one.text[:16]) == ("warning", "Resor 2018 sänks")
 
 
@@ -92,22 +98,24 @@ def test_less_than_is_reported_as_used_is_pointed_out():
 def test_the_boards_own_end_has_to_fit(ends_on, code):
     matter = Matter("B", "A", ends_on=date(2019, 6, 30), change=Change(Topic.MONEY, BEFORE))
     ruling = Ruling(DecisionKind.GRANT, {(2019, 1): 100})
-    assert with_end(ruling, matter) == ruling
+    assert normalise_end_date(ruling, matter) == ruling
     with pytest.raises(DomainError, match=code):
-        with_end(replace(ruling, ends_on=ends_on), matter)
+        normalise_end_date(replace(ruling, ends_on=ends_on), matter)
 
 
 def test_the_amounts_of_a_new_cost_are_shown_by_its_name():
-    _, page = changes.pages(Change(Topic.MONEY, BEFORE), ())
-    labels = {one.name: one.label for one in changes.named_costs(page, {"text_3": "Tolk"})}
+    _, page = changes.build_change_pages(Change(Topic.MONEY, BEFORE), ())
+    labels = {
+        one.name: one.label for one in changes.label_new_cost_fields(page, {"text_3": "Tolk"})
+    }
     assert labels["ore_2018_3"] == "Tolk, ny kostnad 1, 2018"
     assert labels["ore_2018_1"] == "Personal, 2018"
 
 
 def test_half_a_move_cannot_be_granted():
-    lines = changed_lines({("Resor", 2018): -100, ("Personal", 2018): 300})
+    lines = build_change_lines({("Resor", 2018): -100, ("Personal", 2018): 300})
     with pytest.raises(DomainError, match=r"change\.whole"):
-        check_ruling(Ruling(DecisionKind.GRANT_IN_PART, {(2018, 2): 150}), lines)
+        validate_ruling(Ruling(DecisionKind.GRANT_IN_PART, {(2018, 2): 150}), lines)
 
 
 @pytest.mark.parametrize(
@@ -120,8 +128,8 @@ def test_half_a_move_cannot_be_granted():
     ],
 )
 def test_reports_follow_the_end_and_none_is_born_late(ends_on, today, days):
-    first, *found = changed_reports(
-        usual_reports(BEFORE.starts_on, BEFORE.ends_on),
+    first, *found = build_changed_reports(
+        build_default_reports(BEFORE.starts_on, BEFORE.ends_on),
         BEFORE,
         replace(BEFORE, ends_on=date.fromisoformat(ends_on)),
         today=date.fromisoformat(today),
@@ -134,7 +142,7 @@ def test_reports_follow_the_end_and_none_is_born_late(ends_on, today, days):
 
 def test_payments_follow_an_early_end():
     after = replace(BEFORE.plus({("Resor", 2018): -20_000}), ends_on=date(2018, 6, 30))
-    found = changed_payments(PLAN, BEFORE, after, today=date(2018, 3, 1))
+    found = build_changed_payments(PLAN, BEFORE, after, today=date(2018, 3, 1))
     assert found == (PLAN[0], PlannedPayment(date(2018, 6, 30), 50_000))
 
 
@@ -146,7 +154,7 @@ def test_payments_follow_an_early_end():
 )
 def test_differences_and_payments_always_add_up_to_what_is_asked(amounts):
     after = replace(BEFORE, lines=tuple(amounts.items()))
-    assert BEFORE.plus(changes.difference(BEFORE, after)).amounts == amounts
-    found = changed_payments(PLAN, BEFORE, after, today=date(2017, 6, 1))
+    assert BEFORE.plus(changes.compute_difference(BEFORE, after)).amounts == amounts
+    found = build_changed_payments(PLAN, BEFORE, after, today=date(2017, 6, 1))
     assert sum(one.ore for one in found) == after.total
     assert all(one.ore > 0 for one in found)

@@ -3,7 +3,7 @@
 from copy import deepcopy
 
 from app.devtools.seed_applications import VAGEN_VIDARE
-from app.funding.applications.domain.differences import changed, shown
+from app.funding.applications.domain.differences import compare_answers, format_answers
 from app.funding.applications.domain.tailoring import TailoredForm
 
 
@@ -12,7 +12,7 @@ def plain(text):
 
 
 def page(content, key):
-    return next(one for one in shown(TailoredForm(1), content) if one.key == key)
+    return next(one for one in format_answers(TailoredForm(1), content) if one.key == key)
 
 
 def text_of(content, key, label):
@@ -79,7 +79,7 @@ def test_a_budget_with_only_financing_is_shown():
 
 
 def test_the_same_answers_have_no_difference():
-    assert changed(TailoredForm(1), VAGEN_VIDARE, deepcopy(VAGEN_VIDARE)) == ()
+    assert compare_answers(TailoredForm(1), VAGEN_VIDARE, deepcopy(VAGEN_VIDARE)) == ()
 
 
 def test_a_difference_is_shown_by_page_and_question():
@@ -88,7 +88,7 @@ def test_a_difference_is_shown_by_page_and_question():
     after["goals"]["goals"][0]["target"] = "50 procent"
     del after["equality"]
 
-    found = changed(TailoredForm(1), VAGEN_VIDARE, after)
+    found = compare_answers(TailoredForm(1), VAGEN_VIDARE, after)
 
     assert [(one.section, one.title) for one in found] == [
         ("need", "Behov och analys"),
@@ -105,7 +105,7 @@ def test_a_changed_amount_is_a_difference_in_the_budget():
     after = deepcopy(VAGEN_VIDARE)
     after["budget"]["applied"]["2017"] = 10_000_000
 
-    (budget,) = changed(TailoredForm(1), VAGEN_VIDARE, after)
+    (budget,) = compare_answers(TailoredForm(1), VAGEN_VIDARE, after)
 
     assert [one.label for one in budget.fields] == [
         "Finansiering",

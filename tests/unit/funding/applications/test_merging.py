@@ -3,13 +3,20 @@
 import pytest
 from werkzeug.datastructures import MultiDict
 
-from app.funding.applications.domain.merging import both_texts, fingerprints, merge
-from app.funding.applications.domain.tailoring import TailoredForm, section
-from app.funding.applications.forms.rows import act_on_rows
-from app.funding.applying.domain import place_name
+from app.funding.applications.domain.merging import (
+    build_conflict_rows,
+    compute_fingerprints,
+    merge_answers,
+)
+from app.funding.applications.domain.tailoring import TailoredForm, find_section
+from app.funding.applications.forms.rows import apply_row_action
+from app.funding.applying.domain import shorten_municipality_name
 
-NEED, INITIATIVE = section(TailoredForm(1), "need"), section(TailoredForm(1), "initiative")
-PURPOSE, BUDGET = section(TailoredForm(1), "purpose"), section(TailoredForm(1), "budget")
+NEED, INITIATIVE = (
+    find_section(TailoredForm(1), "need"),
+    find_section(TailoredForm(1), "initiative"),
+)
+PURPOSE, BUDGET = find_section(TailoredForm(1), "purpose"), find_section(TailoredForm(1), "budget")
 
 
 @pytest.mark.parametrize(
@@ -26,20 +33,22 @@ PURPOSE, BUDGET = section(TailoredForm(1), "purpose"), section(TailoredForm(1), 
     ],
 )
 def test_a_field_that_one_has_changed_needs_no_question(before, mine, theirs, answers, disputed):
-    merged = merge(NEED, mine, theirs, fingerprints(before))
+    merged = merge_answers(NEED, mine, theirs, compute_fingerprints(before))
 
     assert (merged.answers, merged.disputed) == (answers, disputed)
 
 
 def test_without_fingerprints_everything_that_differs_is_asked_about():
-    merged = merge(NEED, {"need": "a", "analysis": "x"}, {"need": "b", "analysis": "x"}, None)
+    merged = merge_answers(
+        NEED, {"need": "a", "analysis": "x"}, {"need": "b", "analysis": "x"}, None
+    )
 
     assert merged.disputed == ("need",)
 
 
 def shown(page, mine, theirs):
-    merged = merge(page, mine, theirs, None)
-    return both_texts(page, merged, mine, theirs)
+    merged = merge_answers(page, mine, theirs, None)
+    return build_conflict_rows(page, merged, mine, theirs)
 
 
 def test_both_texts_can_be_typed_again():
@@ -84,7 +93,7 @@ def test_a_disputed_budget_is_shown_as_two_whole_versions():
     ],
 )
 def test_a_budget_that_one_has_changed_needs_no_question(before, mine, theirs, answers):
-    assert merge(BUDGET, mine, theirs, fingerprints(before)).answers == answers
+    assert merge_answers(BUDGET, mine, theirs, compute_fingerprints(before)).answers == answers
 
 
 @pytest.mark.parametrize(
@@ -101,7 +110,7 @@ def test_a_budget_that_one_has_changed_needs_no_question(before, mine, theirs, a
     ],
 )
 def test_a_kommun_is_known_by_its_place(kommun, place):
-    assert place_name(kommun) == place
+    assert shorten_municipality_name(kommun) == place
 
 
 POSTED = MultiDict(
@@ -119,7 +128,7 @@ POSTED = MultiDict(
     ],
 )
 def test_rows_move_with_all_that_was_typed_in_them(act, rows):
-    moved = act_on_rows(POSTED, act, ["goals"])
+    moved = apply_row_action(POSTED, act, ["goals"])
 
     assert sorted((k, v) for k, v in moved.items() if k != "goals-2-new") == sorted(
         [("seen", "x"), *rows]
@@ -128,10 +137,10 @@ def test_rows_move_with_all_that_was_typed_in_them(act, rows):
 
 @pytest.mark.parametrize("act", ["", "save", "risks:add", "goals:up:2", "goals:fly:0", "goals:up:"])
 def test_other_acts_are_not_about_rows(act):
-    assert act_on_rows(POSTED, act, ["goals"]) is None
+    assert apply_row_action(POSTED, act, ["goals"]) is None
 
 
-GOALS = section(TailoredForm(1), "goals")
+GOALS = find_section(TailoredForm(1), "goals")
 
 
 def table(rows: str) -> dict:
@@ -156,14 +165,14 @@ def table(rows: str) -> dict:
     ],
 )
 def test_a_table_is_saved_only_as_one_person_wrote_it(mine, theirs, saved):
-    merged = merge(GOALS, table(mine), table(theirs), fingerprints(table("ab cd")))
+    merged = merge_answers(GOALS, table(mine), table(theirs), compute_fingerprints(table("ab cd")))
     assert (None if merged.disputed else merged.answers) == (saved and table(saved))
 
 
 def test_a_disputed_table_is_shown_as_two_whole_versions():
     mine, theirs = table("xb cd"), table("ab zd")
-    merged = merge(GOALS, mine, theirs, fingerprints(table("ab cd")))
-    [(_, _, own, other)] = both_texts(GOALS, merged, mine, theirs)
+    merged = merge_answers(GOALS, mine, theirs, compute_fingerprints(table("ab cd")))
+    [(_, _, own, other)] = build_conflict_rows(GOALS, merged, mine, theirs)
     assert (own.splitlines()[1:], other.splitlines()[1:]) == (["x, b", "c, d"], ["a, b", "z, d"])
 
 
@@ -172,7 +181,7 @@ def test_a_disputed_table_is_shown_as_two_whole_versions():
     [
         (BUDGET, {"costs": [1], "applied": 1}, {"costs": [2]}, {"applied": 2}),
         (
-            section(TailoredForm(1), "target_group"),
+            find_section(TailoredForm(1), "target_group"),
             {"women": 1, "men": 1},
             {"women": 2},
             {"men": 2},
@@ -180,6 +189,6 @@ def test_a_disputed_table_is_shown_as_two_whole_versions():
     ],
 )
 def test_the_numbers_of_a_page_are_one_value(page, before, mine, theirs):
-    merged = merge(page, before | mine, before | theirs, fingerprints(before))
+    merged = merge_answers(page, before | mine, before | theirs, compute_fingerprints(before))
     assert merged.answers == before | mine
     assert set(merged.disputed) >= set(before)

@@ -3,10 +3,10 @@
 import pytest
 
 from app.funding.applications.domain.answers import (
-    check_bankgiro,
-    check_cfar,
-    check_organisation_number,
-    check_plusgiro,
+    parse_bankgiro,
+    parse_cfar,
+    parse_organisation_number,
+    parse_plusgiro,
 )
 from app.kernel.core.errors import DomainError
 from app.kernel.text.sensitive import find_personal_numbers
@@ -15,17 +15,17 @@ from app.kernel.text.sensitive import find_personal_numbers
 @pytest.mark.parametrize(
     ("check", "typed", "kept"),
     [
-        (check_organisation_number, "894701-8480", "894701-8480"),
-        (check_organisation_number, "2220001933", "222000-1933"),
-        (check_organisation_number, "16222000 1933", "222000-1933"),
-        (check_bankgiro, "670-6600", "670-6600"),
-        (check_bankgiro, "5051 4900", "5051-4900"),
-        (check_bankgiro, "BG 670-6600.", "670-6600"),
-        (check_plusgiro, "Plusgiro: 4 15 63-8", "4 15 63-8"),
-        (check_plusgiro, "4 15 63-8", "4 15 63-8"),
-        (check_plusgiro, "415638", "4 15 63-8"),
-        (check_plusgiro, "1-8", "1-8"),
-        (check_cfar, "17239617", "17239617"),
+        (parse_organisation_number, "894701-8480", "894701-8480"),
+        (parse_organisation_number, "2220001933", "222000-1933"),
+        (parse_organisation_number, "16222000 1933", "222000-1933"),
+        (parse_bankgiro, "670-6600", "670-6600"),
+        (parse_bankgiro, "5051 4900", "5051-4900"),
+        (parse_bankgiro, "BG 670-6600.", "670-6600"),
+        (parse_plusgiro, "Plusgiro: 4 15 63-8", "4 15 63-8"),
+        (parse_plusgiro, "4 15 63-8", "4 15 63-8"),
+        (parse_plusgiro, "415638", "4 15 63-8"),
+        (parse_plusgiro, "1-8", "1-8"),
+        (parse_cfar, "17239617", "17239617"),
     ],
 )
 def test_a_number_with_a_right_check_digit_gets_its_usual_form(check, typed, kept):
@@ -35,19 +35,19 @@ def test_a_number_with_a_right_check_digit_gets_its_usual_form(check, typed, kep
 @pytest.mark.parametrize(
     ("check", "typed", "code"),
     [
-        (check_organisation_number, "894701-8481", "application.bad_organisation_number"),
-        (check_organisation_number, "894701-848", "application.bad_organisation_number"),
-        (check_organisation_number, "okänt", "application.bad_organisation_number"),
-        (check_organisation_number, "", "application.bad_organisation_number"),
-        (check_organisation_number, "٨٩٤٧٠١٨٤٨٠", "application.bad_organisation_number"),
-        (check_organisation_number, "811228-9874", "application.personal_organisation_number"),
-        (check_bankgiro, "670-6601", "application.bad_bankgiro"),
-        (check_bankgiro, "67-06600", None),
-        (check_bankgiro, "0", "application.bad_bankgiro"),
-        (check_plusgiro, "4 15 63-9", "application.bad_plusgiro"),
-        (check_plusgiro, "8", "application.bad_plusgiro"),
-        (check_cfar, "17239618", "application.bad_cfar"),
-        (check_cfar, "1723961", "application.bad_cfar"),
+        (parse_organisation_number, "894701-8481", "application.bad_organisation_number"),
+        (parse_organisation_number, "894701-848", "application.bad_organisation_number"),
+        (parse_organisation_number, "okänt", "application.bad_organisation_number"),
+        (parse_organisation_number, "", "application.bad_organisation_number"),
+        (parse_organisation_number, "٨٩٤٧٠١٨٤٨٠", "application.bad_organisation_number"),
+        (parse_organisation_number, "811228-9874", "application.personal_organisation_number"),
+        (parse_bankgiro, "670-6601", "application.bad_bankgiro"),
+        (parse_bankgiro, "67-06600", None),
+        (parse_bankgiro, "0", "application.bad_bankgiro"),
+        (parse_plusgiro, "4 15 63-9", "application.bad_plusgiro"),
+        (parse_plusgiro, "8", "application.bad_plusgiro"),
+        (parse_cfar, "17239618", "application.bad_cfar"),
+        (parse_cfar, "1723961", "application.bad_cfar"),
     ],
 )
 def test_a_wrong_check_digit_is_refused(check, typed, code):

@@ -7,23 +7,25 @@ from datetime import date
 import pytest
 
 from app.devtools.seed_applications import VAGEN_VIDARE, answers_for
-from app.funding.applications.domain.budget import answers_of, budget_of
+from app.funding.applications.domain.budget import read_budget, serialize_budget
 from app.funding.applications.domain.tailoring import TailoredForm
-from app.funding.applying.domain.checks import missing
+from app.funding.applying.domain.checks import check_application
 from tests.factories.reported import REPORTED_2021, REPORTED_2024
 
 
 @pytest.mark.parametrize("seed", [*REPORTED_2021, *REPORTED_2024], ids=lambda seed: seed.name)
 def test_a_reported_initiative_is_complete_and_adds_up(seed):
     answers = answers_for(seed)
-    budget = budget_of(answers["budget"])
+    budget = read_budget(answers["budget"])
 
-    found = missing(TailoredForm(1), answers, today=seed.starts_on, goes_on=seed.kind != "new")
+    found = check_application(
+        TailoredForm(1), answers, today=seed.starts_on, continues_grant=seed.kind != "new"
+    )
 
     assert [lack for lack in found if lack.level == "error"] == []
     assert budget.total_cost == budget.total_financing
     assert budget.total_applied == seed.ore
-    assert answers_of(budget) == answers["budget"]
+    assert serialize_budget(budget) == answers["budget"]
 
 
 def test_the_amounts_are_those_that_the_boards_granted():
@@ -31,8 +33,10 @@ def test_the_amounts_are_those_that_the_boards_granted():
 
 
 def test_vagen_vidare_is_complete_and_adds_up_to_14_243_734_kronor():
-    budget = budget_of(VAGEN_VIDARE["budget"])
-    found = missing(TailoredForm(1), VAGEN_VIDARE, today=date(2017, 1, 30), goes_on=False)
+    budget = read_budget(VAGEN_VIDARE["budget"])
+    found = check_application(
+        TailoredForm(1), VAGEN_VIDARE, today=date(2017, 1, 30), continues_grant=False
+    )
 
     assert [lack for lack in found if lack.level == "error"] == []
     assert budget.total_cost == budget.total_financing == 1_424_373_400

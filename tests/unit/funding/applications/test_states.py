@@ -16,7 +16,7 @@ from app.funding.applications.domain import (
     CompletionEvent,
     CompletionState,
     WriterPart,
-    applicants_word,
+    get_applicant_status_label,
 )
 from app.funding.applications.policies import (
     HANDLE_APPLICATION,
@@ -198,8 +198,8 @@ def test_what_a_collaborator_may_do_follows_from_the_part(part, writes, sends):
 def test_a_completion_opens_only_the_pages_that_were_asked_about(state):
     facts = Access(1, state, completion_open=True, asked=frozenset({"budget"}))
     pending = {S.SUBMITTED, S.REGISTERED, S.IN_PREPARATION, S.READY_FOR_BOARD}
-    assert facts.opens("budget") is (state in {S.DRAFT, *pending})
-    assert facts.opens("goals") is (state is S.DRAFT)
+    assert facts.can_edit_page("budget") is (state in {S.DRAFT, *pending})
+    assert facts.can_edit_page("goals") is (state is S.DRAFT)
 
 
 @pytest.mark.parametrize("state", list(S))
@@ -222,7 +222,7 @@ def test_who_reads_an_application_depends_on_how_far_it_has_come(state):
 @pytest.mark.parametrize("state", list(S))
 def test_rule_dec_the_applicants_words_say_nothing_of_a_decision_before_it_is_attested(state):
     assert OFFICE_WORDS[state]
-    assert applicants_word(state) == APPLICANT_WORDS[state]
-    asked = applicants_word(state, completion_open=True)
+    assert get_applicant_status_label(state) == APPLICANT_WORDS[state]
+    asked = get_applicant_status_label(state, completion_open=True)
     pending = {S.SUBMITTED, S.REGISTERED, S.IN_PREPARATION, S.READY_FOR_BOARD}
     assert (asked == "Behöver kompletteras") is (state in pending)

@@ -5,13 +5,13 @@ from datetime import date
 import pytest
 
 from app.devtools.seed_applications import VAGEN_VIDARE
-from app.funding.applications.domain.tailoring import TailoredForm, sections
+from app.funding.applications.domain.tailoring import TailoredForm, list_sections
 from app.funding.applying.domain.checks import (
     PARTIES_CODE,
     SectionState,
-    missing,
-    progress,
-    section_states,
+    check_application,
+    compute_progress,
+    compute_section_states,
 )
 
 TODAY = date(2016, 9, 12)
@@ -22,7 +22,7 @@ def full(**changes):
 
 
 def lacks(content, today=TODAY, *, goes_on=False):
-    return missing(TailoredForm(1), content, today=today, goes_on=goes_on)
+    return check_application(TailoredForm(1), content, today=today, continues_grant=goes_on)
 
 
 def found(content, today=TODAY):
@@ -42,7 +42,7 @@ def test_a_new_initiative_whose_start_has_passed_is_pointed_out():
 def test_an_empty_application_lacks_something_on_every_page_in_the_order_of_the_form():
     pages = list(dict.fromkeys(one.section for one in lacks({})))
 
-    assert pages == [page.key for page in sections(TailoredForm(1))]
+    assert pages == [page.key for page in list_sections(TailoredForm(1))]
     assert all(one.level == "error" for one in lacks({}))
 
 
@@ -201,13 +201,13 @@ def test_every_page_says_how_far_it_has_come():
     content = full(organisation={"form": "coordination"}, need={"need": None})
     del content["risks"]
 
-    states = section_states(TailoredForm(1), content, lacks(content))
+    states = compute_section_states(TailoredForm(1), content, lacks(content))
 
     assert states["organisation"] is SectionState.WARNED
     assert states["need"] is SectionState.MISSING
     assert states["risks"] is SectionState.UNTOUCHED
     assert states["goals"] is SectionState.DONE
-    counted = progress(states)
+    counted = compute_progress(states)
     assert (counted.done, counted.total) == (14, 16)
 
 
@@ -236,7 +236,9 @@ def test_more_time_may_be_asked_for_without_money():
     (money,) = lacks(content, goes_on=True)
 
     assert (money.level, money.text[:29]) == ("warning", "Ni söker inga nya medel. Fyll")
-    assert section_states(TailoredForm(1), content, [money])["budget"] is SectionState.WARNED
+    assert (
+        compute_section_states(TailoredForm(1), content, [money])["budget"] is SectionState.WARNED
+    )
     assert {one.code for one in lacks({**full(), "budget": {}})} == {
         "budget.no_costs",
         "budget.nothing_applied",

@@ -11,9 +11,9 @@ from app.funding.applications.domain import ApplicationState
 from app.funding.applications.domain.tailoring import TailoredForm
 from app.funding.applying.domain.completions import (
     Letter,
-    check_request,
-    suggested_due,
-    titles,
+    map_section_titles,
+    suggest_due_date,
+    validate_request,
 )
 from app.kernel.core.errors import DomainError
 from app.kernel.mail.templating import render_email
@@ -31,7 +31,7 @@ def ask(**changes):
         "due_on": DUE,
         "today": TODAY,
     }
-    check_request(**{**given, **changes})
+    validate_request(**{**given, **changes})
 
 
 def refused(**changes) -> DomainError:
@@ -87,7 +87,7 @@ def test_the_applicant_gets_at_least_a_day(day):
 
 
 def test_every_page_can_be_asked_about_and_the_attachments():
-    found = titles(TailoredForm(1))
+    found = map_section_titles(TailoredForm(1))
     assert found["budget"] == "Budget"
     assert list(found)[-1] == "files"
     assert len(found) == 17
@@ -101,7 +101,7 @@ def test_every_page_can_be_asked_about_and_the_attachments():
     ],
 )
 def test_two_weeks_are_suggested_past_days_off(today, day):
-    assert suggested_due(today) == day
+    assert suggest_due_date(today) == day
 
 
 class TestMails:

@@ -5,16 +5,16 @@ from __future__ import annotations
 from typing import Any
 
 from app.devtools.seed_applications import VAGEN_VIDARE
-from app.funding.applications.domain.tailoring import TailoredForm, section
-from app.funding.applying.documents import budget_parts, section_parts
+from app.funding.applications.domain.tailoring import TailoredForm, find_section
+from app.funding.applying.documents import build_budget_parts, build_section_parts
 
 SP = "\xa0"
 
 
 def parts_of(key: str, answers: dict[str, Any] | None = None) -> list[dict[str, Any]]:
-    page = section(TailoredForm(1), key)
+    page = find_section(TailoredForm(1), key)
     assert page is not None
-    return section_parts(page, VAGEN_VIDARE.get(key) if answers is None else answers)
+    return build_section_parts(page, VAGEN_VIDARE.get(key) if answers is None else answers)
 
 
 def rows_of(part: dict[str, Any], columns: int) -> list[list[str]]:
@@ -87,7 +87,7 @@ def test_many_periods_go_on_below_with_the_sum_last():
     years = [str(year) for year in range(2017, 2023)]
     amounts = dict.fromkeys(years, 100)
     costs = [{"category": "travel", "text": "", "amounts": amounts}]
-    first, second, *_ = budget_parts(budget(periods=years, costs=costs))
+    first, second, *_ = build_budget_parts(budget(periods=years, costs=costs))
     assert list(first["belopp5"][0].values())[1:5] == ["2017", "2018", "2019", "2020"]
     assert second["rubrik"] == "Kostnader per period, fortsättning"
     assert rows_of(second, 4)[-1] == ["Summa kostnader", "1", "1", "6"]
@@ -98,7 +98,7 @@ def test_rows_tell_who_pays_when_it_is_not_everybody():
         {"category": "staff", "text": "", "financier": "Region Norr", "amounts": {"2017": 100}},
         {"category": "staff", "text": "Coach", "financier": "association", "amounts": {}},
     ]
-    _, rows, *_ = budget_parts(budget(costs=costs))
+    _, rows, *_ = build_budget_parts(budget(costs=costs))
     assert [row[0] for row in rows_of(rows, 2)] == [
         "Personal, betalas av Region Norr",
         "Personal: Coach, betalas av Samordningsförbundet",
@@ -108,7 +108,7 @@ def test_rows_tell_who_pays_when_it_is_not_everybody():
 
 def test_rows_that_say_no_more_than_the_sums_are_left_out():
     costs = [{"category": "staff", "text": "Personal", "amounts": {"2017": 300}}]
-    assert [part["rubrik"] for part in budget_parts(budget(costs=costs))] == [
+    assert [part["rubrik"] for part in build_budget_parts(budget(costs=costs))] == [
         "Kostnader per period",
         "Finansiering",
         "Söks av samordningsförbundet",
@@ -116,15 +116,15 @@ def test_rows_that_say_no_more_than_the_sums_are_left_out():
 
 
 def test_a_budget_that_does_not_add_up_says_by_how_much():
-    short = budget_parts(budget(applied={"2017": 100}))[-2]
+    short = build_budget_parts(budget(applied={"2017": 100}))[-2]
     assert "2 kr saknas" in short["anmarkning"].replace(SP, " ")
-    over = budget_parts(budget(applied={"2017": 500}))[-2]
+    over = build_budget_parts(budget(applied={"2017": 500}))[-2]
     assert "2 kr är för mycket" in over["anmarkning"].replace(SP, " ")
 
 
 def test_an_empty_budget_is_a_dash_and_one_without_costs_has_no_shares():
-    assert budget_parts({})[0]["text"] == [{"stycke": "—"}]
-    found = budget_parts(budget(periods=[], costs=[], applied={}, financing=[
+    assert build_budget_parts({})[0]["text"] == [{"stycke": "—"}]
+    found = build_budget_parts(budget(periods=[], costs=[], applied={}, financing=[
         {"financier": "Region Norr", "form": "okänd", "ore": 100},
     ]))  # fmt: skip
     assert [part["rubrik"] for part in found] == ["Kostnader per period", "Finansiering"]

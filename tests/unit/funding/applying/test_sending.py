@@ -7,16 +7,20 @@ from datetime import date
 
 import pytest
 
-from app.funding.applications.domain.calls import CallDays, CallState, call_state
+from app.funding.applications.domain.calls import CallDays, CallState, compute_call_state
 from app.funding.applications.domain.tailoring import TailoredForm
-from app.funding.applying.domain import Promise, receipt_sentences, way_ahead
+from app.funding.applying.domain import (
+    ExpectedSchedule,
+    build_receipt_sentences,
+    describe_next_steps,
+)
 from app.funding.applying.domain.checks import (
-    canonical,
-    fingerprint,
-    hindering,
+    check_application,
+    compute_earliest_board_day,
+    hash_submission,
     is_late,
-    missing,
-    ready_from,
+    list_blocking_problems,
+    to_canonical_json,
 )
 from tests.factories.applications import full_answers
 
@@ -26,13 +30,17 @@ DAY = date(2017, 2, 15)
 def test_the_fingerprint_is_of_the_content_and_not_of_the_order_it_came_in():
     one = {"sections": {"a": {"x": 1, "y": "å"}}, "files": []}
     other = {"files": [], "sections": {"a": {"y": "å", "x": 1}}}
-    assert canonical(one) == '{"files":[],"sections":{"a":{"x":1,"y":"å"}}}'.encode()
-    assert fingerprint(one) == fingerprint(other) == hashlib.sha256(canonical(one)).hexdigest()
+    assert to_canonical_json(one) == '{"files":[],"sections":{"a":{"x":1,"y":"å"}}}'.encode()
+    assert (
+        hash_submission(one)
+        == hash_submission(other)
+        == hashlib.sha256(to_canonical_json(one)).hexdigest()
+    )
 
 
 def test_a_number_that_is_no_number_is_never_frozen():
     with pytest.raises(ValueError, match="not JSON compliant"):
-        canonical({"x": float("nan")})
+        to_canonical_json({"x": float("nan")})
 
 
 @pytest.mark.parametrize(
@@ -50,14 +58,15 @@ def test_the_last_day_belongs_to_the_call(closes_on, reopened_until, late):
 
 
 def test_a_board_needs_three_weeks():
-    assert ready_from(DAY) == date(2017, 3, 8)
+    assert compute_earliest_board_day(DAY) == date(2017, 3, 8)
 
 
 def test_warnings_hinder_nobody():
     answers = full_answers(target_group={"age_to": 70})
     assert (
-        hindering(
-            missing(TailoredForm(1), answers, today=DAY, goes_on=False), parties_override=False
+        list_blocking_problems(
+            check_application(TailoredForm(1), answers, today=DAY, continues_grant=False),
+            parties_override=False,
         )
         == ()
     )
@@ -68,24 +77,28 @@ def test_rule_f5_one_party_type_hinders_unless_the_office_has_said_otherwise():
         {"party_type": "municipality", "name": name, "contribution": "Handledare."}
         for name in ("Norsjö kommun", "Malå kommun")
     ]
-    lacks = missing(
-        TailoredForm(1), full_answers(parties={"parties": rows}), today=DAY, goes_on=False
+    lacks = check_application(
+        TailoredForm(1), full_answers(parties={"parties": rows}), today=DAY, continues_grant=False
     )
-    assert [one.section for one in hindering(lacks, parties_override=False)] == ["parties"]
-    assert hindering(lacks, parties_override=True) == ()
+    assert [one.section for one in list_blocking_problems(lacks, parties_override=False)] == [
+        "parties"
+    ]
+    assert list_blocking_problems(lacks, parties_override=True) == ()
 
 
 @pytest.mark.parametrize(
     ("promise", "words"),
     [
-        (Promise(), ""),
-        (Promise("LSG"), "Den bereds av LSG."),
+        (ExpectedSchedule(), ""),
+        (ExpectedSchedule("LSG"), "Den bereds av LSG."),
         (
-            Promise("LSG", date(2016, 11, 24), date(2016, 12, 9), said_on=date(2016, 12, 24)),
+            ExpectedSchedule(
+                "LSG", date(2016, 11, 24), date(2016, 12, 9), said_on=date(2016, 12, 24)
+            ),
             "Den bereds av LSG.",
         ),
         (
-            Promise(
+            ExpectedSchedule(
                 "LSG",
                 date(2016, 11, 24),
                 date(2017, 1, 9),
@@ -97,13 +110,13 @@ def test_rule_f5_one_party_type_hinders_unless_the_office_has_said_otherwise():
                 "9 januari 2017."
             ),
         ),
-        (Promise("LSG", date(2017, 2, 10)), "Den bereds av LSG den 10 februari 2017."),
+        (ExpectedSchedule("LSG", date(2017, 2, 10)), "Den bereds av LSG den 10 februari 2017."),
         (
-            Promise(board_on=date(2017, 2, 24)),
+            ExpectedSchedule(board_on=date(2017, 2, 24)),
             "Den väntas tas upp av styrelsen den 24 februari 2017.",
         ),
         (
-            Promise("LSG", date(2017, 2, 10), date(2017, 2, 24)),
+            ExpectedSchedule("LSG", date(2017, 2, 10), date(2017, 2, 24)),
             (
                 "Den bereds av LSG den 10 februari 2017 och väntas tas upp av styrelsen "
                 "den 24 februari 2017."
@@ -112,8 +125,8 @@ def test_rule_f5_one_party_type_hinders_unless_the_office_has_said_otherwise():
     ],
 )
 def test_what_is_not_known_is_left_out_of_the_receipt(promise, words):
-    assert way_ahead(promise) == words
-    said = receipt_sentences("2017/0004", promise)
+    assert describe_next_steps(promise) == words
+    said = build_receipt_sentences("2017/0004", promise)
     assert said[:2] == (
         "Vi har tagit emot er ansökan.",
         "Den har fått diarienummer 2017/0004.",
@@ -132,4 +145,4 @@ def test_what_is_not_known_is_left_out_of_the_receipt(promise, words):
     ],
 )
 def test_where_a_call_is(days, state):
-    assert call_state(days, DAY) is state
+    assert compute_call_state(days, DAY) is state

@@ -6,23 +6,23 @@ from datetime import date
 
 import pytest
 
-from app.funding.applications.domain.form import Sort
-from app.funding.applications.domain.tailoring import MORE, OwnQuestion, TailoredForm
-from app.funding.applying.domain.checks import missing
+from app.funding.applications.domain.form import FieldType
+from app.funding.applications.domain.tailoring import MORE, CustomQuestion, TailoredForm
+from app.funding.applying.domain.checks import check_application
 from app.funding.calls.domain.form_blocks import read_blocks
-from app.funding.calls.domain.word_form import bring_in, printed
+from app.funding.calls.domain.word_form import list_printed_pages, parse_filled_form
 from app.kernel.core.errors import DomainError
 from tests.factories import office_xml as xml
 
-METHOD = OwnQuestion("Metod", Sort.CHOICE, choices=("Metod X", "Metod Y", "Annan"))
-PAGES = printed(TailoredForm(own=((MORE, METHOD),)), [])
+METHOD = CustomQuestion("Metod", FieldType.CHOICE, choices=("Metod X", "Metod Y", "Annan"))
+PAGES = list_printed_pages(TailoredForm(own=((MORE, METHOD),)), [])
 COSTS = ["Slag", "Vad kostnaden är (valfritt)", "Betalas av", "År eller fas", "Belopp i kronor"]
 BLANK = [[["Logotyp", "Vi"]], *(page.title for page in PAGES), [["Metod\nVälj ett.", ""]]]
 YEARS = ["År", "Belopp i kronor"]
 
 
 def read(*blocks, **before):
-    found = bring_in(PAGES, blocks, blank=BLANK, before=before)
+    found = parse_filled_form(PAGES, blocks, blank=BLANK, before=before)
     return found.content, [f"{one.where}. {one.why}" for one in found.left]
 
 
@@ -136,7 +136,9 @@ def test_an_answer_that_is_too_long_comes_in_as_far_as_it_fits_and_is_not_sent_s
     content, [left] = read(title, block)
     assert "Många ord. Många ord." in str(content)
     assert "Början är med" in left
-    lacks = missing(TailoredForm(), content, today=date(2017, 2, 1), goes_on=False)
+    lacks = check_application(
+        TailoredForm(), content, today=date(2017, 2, 1), continues_grant=False
+    )
     assert [one.level for one in lacks if one.code == "cut"] == ["error"]
 
 
@@ -151,10 +153,12 @@ def test_a_cost_that_is_called_a_sum_but_is_none_is_kept():
     [("5", None, 1), ("1", None, 1), ("50", "50 eller fler", 1), ("10-49", "10–49", 0)],
 )
 def test_a_number_picks_an_alternative_whole_or_not_at_all(typed, chosen, listed):
-    size = OwnQuestion("Antal", Sort.CHOICE, choices=("Färre än 10", "10–49", "50 eller fler"))
-    pages = printed(TailoredForm(own=((MORE, size),)), [])
+    size = CustomQuestion(
+        "Antal", FieldType.CHOICE, choices=("Färre än 10", "10–49", "50 eller fler")
+    )
+    pages = list_printed_pages(TailoredForm(own=((MORE, size),)), [])
 
-    brought = bring_in(pages, ["Fler frågor", [["Antal", typed]]], blank=[], before={})
+    brought = parse_filled_form(pages, ["Fler frågor", [["Antal", typed]]], blank=[], before={})
 
     assert (brought.content.get(MORE, {}).get(size.name), len(brought.left)) == (chosen, listed)
 

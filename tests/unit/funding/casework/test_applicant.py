@@ -9,29 +9,35 @@ import pytest
 
 from app.funding.agreements.domain import AgreementState
 from app.funding.applications.domain import ApplicationEvent, ApplicationOutcome, ApplicationState
-from app.funding.applying.domain import Promise
-from app.funding.casework.domain.journey import Act, Seen, applicants_steps, next_act, status_word
+from app.funding.applying.domain import ExpectedSchedule
+from app.funding.casework.domain.journey import (
+    ApplicantAction,
+    ApplicantFacts,
+    build_applicant_steps,
+    get_next_applicant_action,
+    get_status_label,
+)
 from app.funding.rulings.domain import OUTCOME_SENTENCES
 
 S = ApplicationState
-DRAFT = Seen(S.DRAFT, date(2017, 1, 10), {})
-SENT = Seen(
+DRAFT = ApplicantFacts(S.DRAFT, date(2017, 1, 10), {})
+SENT = ApplicantFacts(
     S.SUBMITTED,
     date(2017, 1, 10),
     {ApplicationEvent.SUBMIT: date(2017, 1, 16)},
-    Promise("LSG", date(2017, 2, 10), date(2017, 2, 24)),
+    ExpectedSchedule("LSG", date(2017, 2, 10), date(2017, 2, 24)),
 )
 DECIDED = replace(
     SENT,
     state=S.DECIDED,
-    promise=Promise(),
+    promise=ExpectedSchedule(),
     outcome=ApplicationOutcome.GRANTED,
     decided_on=date(2017, 2, 24),
 )
 
 
-def words(seen: Seen) -> list[tuple[str, str]]:
-    return [(step.label, step.state) for step in applicants_steps(seen)]
+def words(seen: ApplicantFacts) -> list[tuple[str, str]]:
+    return [(step.label, step.state) for step in build_applicant_steps(seen)]
 
 
 @pytest.mark.parametrize(
@@ -58,7 +64,7 @@ def test_everything_is_done_in_the_end():
 
 
 def test_promised_days_stand_under_the_steps_to_come():
-    days = {step.label: step.day for step in applicants_steps(SENT)}
+    days = {step.label: step.day for step in build_applicant_steps(SENT)}
     assert days["Beredning"] == date(2017, 2, 10)
     assert days["Styrelsen"] == date(2017, 2, 24)
     assert days["Beslut"] is None
@@ -72,14 +78,14 @@ def test_a_rejected_one_has_no_agreement():
 
 @pytest.mark.parametrize("state", [S.WITHDRAWN, S.DISMISSED])
 def test_one_that_ended_early_promises_nothing(state):
-    steps = {step.label: step for step in applicants_steps(replace(SENT, state=state))}
+    steps = {step.label: step for step in build_applicant_steps(replace(SENT, state=state))}
     assert steps["Inskickad"].state == "done"
     assert steps["Styrelsen"].state == "skipped"
     assert steps["Styrelsen"].day is None
 
 
 def test_a_request_for_completion_shows_at_the_step():
-    steps = applicants_steps(replace(SENT, completion_open=True))
+    steps = build_applicant_steps(replace(SENT, completion_open=True))
     assert [step.note for step in steps if step.note] == ["Behöver kompletteras"]
 
 
@@ -100,28 +106,31 @@ def test_a_request_for_completion_shows_at_the_step():
     ],
 )
 def test_rule_dec_the_word_says_nothing_of_the_decision_before_it_is_attested(seen, word):
-    assert status_word(seen) == word
+    assert get_status_label(seen) == word
 
 
 @pytest.mark.parametrize(
     ("seen", "act"),
     [
-        (replace(DRAFT, missing=3), Act.WRITE),
-        (replace(DRAFT, missing=3, late=True), Act.WRITE),
-        (DRAFT, Act.SUBMIT),
-        (replace(DRAFT, late=True), Act.TOO_LATE),
-        (SENT, Act.WAIT),
-        (replace(SENT, completion_open=True), Act.COMPLETE),
-        (replace(SENT, state=S.ON_AGENDA, completion_open=True), Act.WAIT),
-        (replace(DECIDED, letter_sent=True), Act.READ_DECISION),
-        (DECIDED, Act.NOTHING),
-        (replace(DECIDED, agreement=AgreementState.OFFERED, letter_sent=True), Act.SIGN),
-        (replace(DECIDED, state=S.CLOSED), Act.NOTHING),
-        (replace(SENT, state=S.WITHDRAWN), Act.NOTHING),
+        (replace(DRAFT, missing=3), ApplicantAction.WRITE),
+        (replace(DRAFT, missing=3, late=True), ApplicantAction.WRITE),
+        (DRAFT, ApplicantAction.SUBMIT),
+        (replace(DRAFT, late=True), ApplicantAction.TOO_LATE),
+        (SENT, ApplicantAction.WAIT),
+        (replace(SENT, completion_open=True), ApplicantAction.COMPLETE),
+        (replace(SENT, state=S.ON_AGENDA, completion_open=True), ApplicantAction.WAIT),
+        (replace(DECIDED, letter_sent=True), ApplicantAction.READ_DECISION),
+        (DECIDED, ApplicantAction.NOTHING),
+        (
+            replace(DECIDED, agreement=AgreementState.OFFERED, letter_sent=True),
+            ApplicantAction.SIGN,
+        ),
+        (replace(DECIDED, state=S.CLOSED), ApplicantAction.NOTHING),
+        (replace(SENT, state=S.WITHDRAWN), ApplicantAction.NOTHING),
     ],
 )
 def test_there_is_one_thing_to_do_next(seen, act):
-    assert next_act(seen) is act
+    assert get_next_applicant_action(seen) is act
 
 
 def test_every_outcome_has_its_sentence():

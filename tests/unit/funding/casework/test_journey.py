@@ -8,7 +8,13 @@ import pytest
 
 from app.funding.agreements.domain import AgreementState
 from app.funding.applications.domain import ApplicationEvent, ApplicationOutcome, ApplicationState
-from app.funding.casework.domain.journey import NextStepFacts, Viewpoint, Way, next_steps, steps
+from app.funding.casework.domain.journey import (
+    NextStepFacts,
+    ProgressFacts,
+    Viewpoint,
+    build_office_steps,
+    list_next_steps,
+)
 
 S, E = ApplicationState, ApplicationEvent
 BEGUN, SENT = date(2016, 12, 1), date(2017, 1, 13)
@@ -32,8 +38,8 @@ LABELS = [
 ]
 
 
-def way(state: S, **values) -> Way:
-    return Way(state=state, begun_on=BEGUN, **{"taken": TAKEN, **values})
+def way(state: S, **values) -> ProgressFacts:
+    return ProgressFacts(state=state, begun_on=BEGUN, **{"taken": TAKEN, **values})
 
 
 def states(made) -> list[str]:
@@ -42,7 +48,7 @@ def states(made) -> list[str]:
 
 @pytest.mark.parametrize("state", list(S))
 def test_the_stepper_always_has_the_same_eight_steps(state):
-    assert [step.label for step in steps(way(state))] == LABELS
+    assert [step.label for step in build_office_steps(way(state))] == LABELS
 
 
 @pytest.mark.parametrize(
@@ -59,11 +65,13 @@ def test_the_stepper_always_has_the_same_eight_steps(state):
 )
 def test_what_is_behind_is_done_and_what_is_ahead_is_coming(state, current):
     at = LABELS.index(current)
-    assert states(steps(way(state))) == ["done"] * at + ["current"] + ["coming"] * (7 - at)
+    assert states(build_office_steps(way(state))) == ["done"] * at + ["current"] + ["coming"] * (
+        7 - at
+    )
 
 
 def test_what_is_done_has_its_day():
-    made = steps(way(S.DECIDED, agreed_on=date(2017, 3, 20)))
+    made = build_office_steps(way(S.DECIDED, agreed_on=date(2017, 3, 20)))
     assert [step.day for step in made[:6]] == [
         BEGUN,
         SENT,
@@ -76,19 +84,21 @@ def test_what_is_done_has_its_day():
 
 
 def test_on_the_agenda_the_day_of_the_meeting_is_shown():
-    made = steps(way(S.ON_AGENDA, board_on=date(2017, 2, 24)))
+    made = build_office_steps(way(S.ON_AGENDA, board_on=date(2017, 2, 24)))
     assert (made[4].state, made[4].day) == ("current", date(2017, 2, 24))
 
 
 def test_a_closed_one_is_done_to_the_end():
-    made = steps(way(S.CLOSED, outcome=ApplicationOutcome.GRANTED, agreed_on=date(2017, 3, 20)))
+    made = build_office_steps(
+        way(S.CLOSED, outcome=ApplicationOutcome.GRANTED, agreed_on=date(2017, 3, 20))
+    )
     assert states(made) == ["done"] * 8
     assert made[6].day == date(2017, 3, 20)
 
 
 @pytest.mark.parametrize(("state", "last"), [(S.DECIDED, "current"), (S.CLOSED, "done")])
 def test_a_rejected_one_has_no_agreement(state, last):
-    assert states(steps(way(state, outcome=ApplicationOutcome.REJECTED)))[5:] == [
+    assert states(build_office_steps(way(state, outcome=ApplicationOutcome.REJECTED)))[5:] == [
         "done",
         "skipped",
         last,
@@ -97,22 +107,22 @@ def test_a_rejected_one_has_no_agreement(state, last):
 
 def test_one_that_went_to_the_board_without_preparation_skips_it():
     taken = {E.SUBMIT: SENT, E.REGISTER: SENT}
-    assert states(steps(way(S.READY_FOR_BOARD, taken=taken)))[3] == "skipped"
+    assert states(build_office_steps(way(S.READY_FOR_BOARD, taken=taken)))[3] == "skipped"
 
 
 @pytest.mark.parametrize("state", [S.WITHDRAWN, S.DISMISSED])
 def test_one_that_ended_early_shows_how_far_it_came(state):
-    made = steps(way(state, taken={E.SUBMIT: SENT}))
+    made = build_office_steps(way(state, taken={E.SUBMIT: SENT}))
     assert states(made) == ["done", "done"] + ["skipped"] * 6
 
 
 def test_the_stepper_says_that_completion_is_awaited():
-    made = steps(way(S.SUBMITTED, completion_open=True))
+    made = build_office_steps(way(S.SUBMITTED, completion_open=True))
     assert [step.note for step in made] == ["", "", "Komplettering", "", "", "", "", ""]
 
 
 def labels(viewpoint=Viewpoint.OFFICE, **values) -> list[str]:
-    return [step.label for step in next_steps(NextStepFacts(**values), viewpoint)]
+    return [step.label for step in list_next_steps(NextStepFacts(**values), viewpoint)]
 
 
 @pytest.mark.parametrize(

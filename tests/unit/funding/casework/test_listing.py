@@ -14,20 +14,20 @@ from app.funding.applications.domain import (
 )
 from app.funding.casework.domain.lists import (
     EXPORT_HEAD,
-    Listed,
+    ApplicationFilter,
+    ApplicationListRow,
     Span,
     StateGroup,
-    Wanted,
-    bars,
-    export_row,
-    first_year,
-    merged,
-    span_of,
+    build_bars,
+    build_export_row,
+    get_first_year,
+    merge_sums,
+    parse_span,
 )
 from app.kernel.text.table_writer import Ore
 
 
-def listed(**values: object) -> Listed:
+def listed(**values: object) -> ApplicationListRow:
     """Return one application of the list."""
     facts: dict[str, object] = {
         "id": 1,
@@ -47,18 +47,18 @@ def listed(**values: object) -> Listed:
         "decided_on": None,
         "paragraph_label": "",
     }
-    return Listed(**{**facts, **values})  # type: ignore[arg-type]  # tests give what they like
+    return ApplicationListRow(**{**facts, **values})  # type: ignore[arg-type]  # tests give what they like
 
 
 def test_a_choice_of_filters_becomes_an_address_with_only_what_narrows():
-    wanted = Wanted(
+    wanted = ApplicationFilter(
         text="väg & led", year=2017, standing=StateGroup.PENDING, kind=ApplicationKind.ESF
     )
 
     assert wanted.query == "text=v%C3%A4g+%26+led&year=2017&standing=pending&kind=esf"
     assert wanted.narrows
-    assert not Wanted().narrows
-    assert Wanted().query == ""
+    assert not ApplicationFilter().narrows
+    assert ApplicationFilter().query == ""
 
 
 @pytest.mark.parametrize(
@@ -89,7 +89,7 @@ def test_the_applicant_sees_no_more_than_that_it_is_prepared_rule_dec():
 
 
 def test_an_exported_row_has_a_cell_for_every_head_and_real_money_and_days():
-    row = export_row(listed())
+    row = build_export_row(listed())
 
     assert len(row) == len(EXPORT_HEAD)
     assert row[6:12] == (
@@ -100,23 +100,23 @@ def test_an_exported_row_has_a_cell_for_every_head_and_real_money_and_days():
         date(2017, 4, 3),
         date(2020, 3, 31),
     )
-    empty = export_row(listed(direction=None, submitted_at=None, granted_ore=0))
+    empty = build_export_row(listed(direction=None, submitted_at=None, granted_ore=0))
     assert (empty[5], empty[6], empty[9]) == ("", None, Ore(0))
 
 
 def test_bars_are_in_proportion_to_the_largest_amount():
-    found = bars([("2017", (600, 300)), ("2018", (0, 150))])
+    found = build_bars([("2017", (600, 300)), ("2018", (0, 150))])
 
     assert [bar.lengths for bar in found] == [("100.0", "50.0"), ("0.0", "25.0")]
 
 
 def test_bars_of_nothing_have_no_length():
-    assert bars([("2017", (0, 0))])[0].lengths == ("0.0", "0.0")
-    assert bars([]) == ()
+    assert build_bars([("2017", (0, 0))])[0].lengths == ("0.0", "0.0")
+    assert build_bars([]) == ()
 
 
 def test_sums_are_merged_by_label_with_nought_where_one_lacks_it():
-    assert merged({"2017": 1, "2018": 2}, {"2018": 3, "2019": 4}) == [
+    assert merge_sums({"2017": 1, "2018": 2}, {"2018": 3, "2019": 4}) == [
         ("2017", [1, 0]),
         ("2018", [2, 3]),
         ("2019", [0, 4]),
@@ -133,5 +133,5 @@ def test_sums_are_merged_by_label_with_nought_where_one_lacks_it():
     ],
 )
 def test_the_charts_go_as_far_back_as_one_asks_for_with_this_year_as_the_last(asked, span, first):
-    assert span_of(asked) is span
-    assert first_year(span, date(2017, 2, 15)) == first
+    assert parse_span(asked) is span
+    assert get_first_year(span, date(2017, 2, 15)) == first

@@ -2,15 +2,15 @@
 
 from datetime import date
 
-from app.funding.applications.domain.form import Sort
-from app.funding.applications.domain.tailoring import FILES, MORE, OwnQuestion, TailoredForm
+from app.funding.applications.domain.form import FieldType
+from app.funding.applications.domain.tailoring import FILES, MORE, CustomQuestion, TailoredForm
 from app.funding.casework.domain.own_answers import build_columns
 from app.kernel.text.table_writer import Ore
 
 
 def test_calls_share_a_column_and_answers_keep_their_type():
-    rent, start = OwnQuestion("Hyra", Sort.MONEY), OwnQuestion("Start", Sort.DAY)
-    first = TailoredForm(own=((MORE, rent), (FILES, OwnQuestion("Stadgar"))))
+    rent, start = CustomQuestion("Hyra", FieldType.MONEY), CustomQuestion("Start", FieldType.DAY)
+    first = TailoredForm(own=((MORE, rent), (FILES, CustomQuestion("Stadgar"))))
     second = TailoredForm(own=((MORE, start), (MORE, rent)))
     submitted = {
         1: (first, {MORE: {rent.name: 0}}),

@@ -6,7 +6,7 @@ from io import BytesIO
 import openpyxl
 import pytest
 
-from app.funding.figures.documents import workbook
+from app.funding.figures.documents import build_workbook
 from app.funding.figures.domain.exhibits import (
     Cell,
     Chapter,
@@ -15,8 +15,8 @@ from app.funding.figures.domain.exhibits import (
     RowWeight,
     Table,
     Unit,
-    as_annex,
-    tables_in,
+    convert_to_annex,
+    iter_tables,
 )
 
 DAY = date(2025, 3, 21)
@@ -52,7 +52,7 @@ def test_bars_begin_at_zero_and_shares_are_drawn_against_the_whole(cells, spans)
     chart = Chart(column(*cells), (0,), "")
 
     assert [span for row in chart.spans for span in row] == spans
-    assert chart.drawn(Row("sum", "Summa", (Cell("", 9),), RowWeight.SUM)) == []
+    assert chart.get_series_cells(Row("sum", "Summa", (Cell("", 9),), RowWeight.SUM)) == []
 
 
 def test_an_annex_keeps_its_tables_one_level_down():
@@ -60,11 +60,11 @@ def test_an_annex_keeps_its_tables_one_level_down():
 
     first = Chapter("Del", ("Text", plain, Chart(drawn, (0,), "")))
 
-    annex = as_annex("Bilaga", [first, Chapter("Mer")])
+    annex = convert_to_annex("Bilaga", [first, Chapter("Mer")])
 
     assert [one.level for one in annex] == [1, 2, 2]
-    assert as_annex("Bilaga", [first]) == (Chapter("Bilaga", first.parts),)
-    assert list(tables_in(annex)) == [plain, drawn]
+    assert convert_to_annex("Bilaga", [first]) == (Chapter("Bilaga", first.parts),)
+    assert list(iter_tables(annex)) == [plain, drawn]
 
 
 def test_a_workbook_has_real_numbers_and_no_formulas():
@@ -72,19 +72,19 @@ def test_a_workbook_has_real_numbers_and_no_formulas():
     rows = Row("a", "=1+1", cells, note="2"), Row("b", "Rubrik", weight=RowWeight.HEADING)
     table = Table("t", "Utfall", ("Post", "Kronor", "Andel", "Män"), rows, "Avrundat.")
 
-    made = workbook("Året", [table], DAY)
+    made = build_workbook("Året", [table], DAY)
 
     sheet = openpyxl.load_workbook(BytesIO(made))["Utfall"]
     assert [one.value for one in sheet[3]] == ["Post", "Not", "Kronor", "Andel", "Män"]
     assert [one.value for one in sheet[4]] == ["=1+1", "2", -1250.5, 0.3, "dolt"]
     assert (sheet["A4"].data_type, sheet["A7"].value) == ("s", "Avrundat.")
-    assert made == workbook("Året", [table], DAY)
+    assert made == build_workbook("Året", [table], DAY)
 
 
 def test_sheets_get_names_that_excel_takes():
     long = "Kostnad per insats [kr]: 2024/2025 och därefter"
     tables = [column(caption=one) for one in (long, long.upper(), "'?'")]
 
-    names = openpyxl.load_workbook(BytesIO(workbook("Året", tables, DAY))).sheetnames
+    names = openpyxl.load_workbook(BytesIO(build_workbook("Året", tables, DAY))).sheetnames
 
     assert names == ["Kostnad per insats  kr   2024 2", "KOSTNAD PER INSATS  KR   2 2", "Tabell"]

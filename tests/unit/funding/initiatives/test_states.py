@@ -17,8 +17,8 @@ from app.funding.initiatives.domain import (
     InitiativeEvent,
     InitiativeFacts,
     InitiativeState,
-    owns,
-    status_word,
+    get_status_label,
+    is_on_owner_side,
 )
 from app.kernel.core.actor import BOARD_ROLES, OFFICE_ROLES, Actor, Role
 from app.kernel.core.errors import DomainError
@@ -83,7 +83,7 @@ def test_who_sees_initiatives(role):
 
 def test_nobody_signed_in_sees_none():
     assert not READ_INITIATIVE.allows(None, InitiativeAccess())
-    assert not owns(None, InitiativeAccess())
+    assert not is_on_owner_side(None, InitiativeAccess())
 
 
 @pytest.mark.parametrize(
@@ -96,4 +96,4 @@ def test_nobody_signed_in_sees_none():
     ],
 )
 def test_what_is_past_its_last_day_is_not_said_to_run(state, day, word):
-    assert status_word(state, date(2017, 10, 30), date(2017, 10, day)) == word
+    assert get_status_label(state, date(2017, 10, 30), date(2017, 10, day)) == word

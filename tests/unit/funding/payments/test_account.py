@@ -10,10 +10,10 @@ from hypothesis import strategies as st
 
 from app.funding.payments.domain import (
     REQUEST_MACHINE,
-    Hands,
     RequestEvent,
+    RequestParticipants,
     RequestState,
-    account_number,
+    format_giro_account,
 )
 from app.funding.payments.domain import account as rules
 from app.funding.payments.domain.account import Account, GrantedPart, Key, LineAccount
@@ -47,7 +47,7 @@ def account(decided=1000, moved=0, **staff) -> Account:
     ],
 )
 def test_rule_pay_never_more_than_is_left(money, amounts, codes):
-    found = rules.unpayable(money, amounts)
+    found = rules.check_payable(money, amounts)
     assert [one.code.removeprefix("payment.") for one in found] == codes
 
 
@@ -56,7 +56,7 @@ def test_rule_pay_never_more_than_is_left(money, amounts, codes):
     [(1, ["payment.own"]), (2, ["payment.same_person"]), (3, ["payment.same_person"]), (4, [])],
 )
 def test_rule_pay_the_approver_has_had_nothing_to_do_with_it(person, codes):
-    hands = Hands(person, frozenset({1}), writers=frozenset({2}), checked_by=3)
+    hands = RequestParticipants(person, frozenset({1}), writers=frozenset({2}), checked_by=3)
     assert (
         REQUEST_MACHINE.blocking_reasons(RequestState.CHECKED, RequestEvent.APPROVE, hands) == codes
     )
@@ -72,7 +72,7 @@ def test_rule_back_the_final_report_says_where_each_krona_goes(paid, used, left_
 
 
 def test_the_frame_does_not_get_again_what_the_board_has_cut():
-    assert rules.releasable(account(decided=700), {STAFF: 800, RENT: 200}) == {STAFF: 700}
+    assert rules.compute_releasable(account(decided=700), {STAFF: 800, RENT: 200}) == {STAFF: 700}
 
 
 @pytest.mark.parametrize(
@@ -88,78 +88,78 @@ def test_the_frame_does_not_get_again_what_the_board_has_cut():
 )
 def test_rule_move_beyond_the_limit_is_the_boards(money, target, ore, code):
     with pytest.raises(DomainError, match=code):
-        rules.check_move(money, STAFF, target, ore, 10)
+        rules.validate_move(money, STAFF, target, ore, 10)
 
 
 def test_rule_move_the_limit_is_reached_and_moving_back_is_always_allowed():
-    rules.check_move(account(moved=60), STAFF, RENT, 40, 10)
-    rules.check_move(account(moved=100), RENT, STAFF, 30, 0)
+    rules.validate_move(account(moved=60), STAFF, RENT, 40, 10)
+    rules.validate_move(account(moved=100), RENT, STAFF, 30, 0)
     with pytest.raises(DomainError, match="needed"):  # striking a move back would pass the limit
-        rules.check_struck(account(moved=100), account(moved=200), 10)
+        rules.validate_voiding(account(moved=100), account(moved=200), 10)
 
 
 def test_the_oldest_decision_pays_first_and_the_latest_is_repaid_first():
-    grants = rules.standing_grants([(1, {2017: 600}), (2, {2017: -100}), (3, {2017: 500})])
+    grants = rules.compute_remaining_grants([(1, {2017: 600}), (2, {2017: -100}), (3, {2017: 500})])
     before = [GrantedPart(STAFF, 1, 400)]
-    parts = rules.drawn(Account([], grants, before), {STAFF: 300, RENT: 50})
+    parts = rules.allocate_to_grants(Account([], grants, before), {STAFF: 300, RENT: 50})
     assert parts == [
         GrantedPart(STAFF, 1, 100),
         GrantedPart(STAFF, 3, 200),
         GrantedPart(RENT, 3, 50),
     ]
-    back = rules.repaid(Account([], grants, before + parts), {STAFF: 250})
+    back = rules.allocate_repayment(Account([], grants, before + parts), {STAFF: 250})
     assert back == [GrantedPart(STAFF, 3, -200), GrantedPart(STAFF, 1, -50)]
 
 
 def test_the_plan_is_offered_a_month_ahead_less_what_is_taken():
     spring, autumn = date(2017, 3, 31), date(2017, 9, 1)
     plan = [(spring, 600), (autumn, 400)]
-    assert rules.due(account(), plan, date(2017, 2, 28)) == (0, None)
-    assert rules.due(account(), plan, date(2017, 3, 1)) == (600, spring)
-    assert rules.due(account(paid=700), plan, autumn) == (300, autumn)
+    assert rules.compute_due(account(), plan, date(2017, 2, 28)) == (0, None)
+    assert rules.compute_due(account(), plan, date(2017, 3, 1)) == (600, spring)
+    assert rules.compute_due(account(paid=700), plan, autumn) == (300, autumn)
 
 
 @given(st.lists(st.integers(1, 10**9), min_size=1, max_size=6), st.integers(1, 10**9))
 def test_what_is_suggested_adds_up_and_can_be_paid(granted, ore):
     lines = [LineAccount(Key(str(at), 2017), one) for at, one in enumerate(granted)]
     money = Account(lines, {(1, 2017): sum(granted)})
-    amounts = rules.spread(money, ore)
+    amounts = rules.spread_over_lines(money, ore)
     assert sum(amounts.values()) == min(ore, sum(granted))
-    assert rules.unpayable(money, amounts) == []
+    assert rules.check_payable(money, amounts) == []
 
 
 def test_an_account_is_read_as_typed_and_never_as_the_other_giro():
-    assert account_number("Bankgiro", "BG 670 6600") == "Bankgiro 670-6600"
+    assert format_giro_account("Bankgiro", "BG 670 6600") == "Bankgiro 670-6600"
     with pytest.raises(DomainError, match="other_giro"):
-        account_number("Bankgiro", "pg 670-6600")
+        format_giro_account("Bankgiro", "pg 670-6600")
     with pytest.raises(DomainError, match="bad_plusgiro"):
-        account_number("Plusgiro", "41563-7")
+        format_giro_account("Plusgiro", "41563-7")
 
 
 def test_a_cost_is_paid_by_the_paragraph_that_granted_it():
     lines = [LineAccount(STAFF, agreed=190), LineAccount(RENT, agreed=40)]
     account = Account(lines, {(1, STAFF.year): 180, (2, STAFF.year): 50}, raised={(2, STAFF): 50})
 
-    parts = rules.drawn(account, {STAFF: 190, RENT: 40})
+    parts = rules.allocate_to_grants(account, {STAFF: 190, RENT: 40})
 
     assert parts == [(STAFF, 1, 140), (STAFF, 2, 50), (RENT, 1, 40)]
 
 
 def test_no_more_is_suggested_than_a_sent_report_says_was_used():
     lines = [LineAccount(STAFF, agreed=9000, paid=2000), LineAccount(RENT, agreed=1000)]
-    account = Account(lines, {(1, STAFF.year): 10_000}).if_used({STAFF: 5000})
+    account = Account(lines, {(1, STAFF.year): 10_000}).with_usage({STAFF: 5000})
 
-    assert rules.spread(account, 8000) == {STAFF: 3000, RENT: 1000}
+    assert rules.spread_over_lines(account, 8000) == {STAFF: 3000, RENT: 1000}
 
 
 @pytest.mark.parametrize("staff", [{"cut": 100}, {"used": 700}])
 def test_what_a_year_has_lost_is_not_offered_from_the_next(staff):
     money, today = account(paid=300, **staff), date(2018, 1, 10)
     plan = [(date(2017, 2, 15), 1000), (date(2018, 2, 15), 300), (date(2018, 8, 15), 200)]
-    due = rules.due(money, plan, today)
-    assert rules.spread(money, due.ore) == {STAFF: 400, RENT: 200}
-    assert rules.ahead(money, due, {STAFF: 400, NEXT: 100}) == {2018: 100}
-    assert rules.due(money, plan, date(2018, 2, 1)).ore == 600 + 300
+    due = rules.compute_due(money, plan, today)
+    assert rules.spread_over_lines(money, due.ore) == {STAFF: 400, RENT: 200}
+    assert rules.compute_ahead_of_plan(money, due, {STAFF: 400, NEXT: 100}) == {2018: 100}
+    assert rules.compute_due(money, plan, date(2018, 2, 1)).ore == 600 + 300
 
 
 def test_rule_back_what_is_owed_is_counted_off_what_is_left():

@@ -11,10 +11,10 @@ from hypothesis import strategies as st
 from app.funding.applications.domain import Access, ApplicationState, OpinionState, Stance
 from app.funding.applications.domain.opinions import (
     UNITY_WORDS,
+    CountedOpinion,
     Unity,
-    Voice,
-    proposed_position,
-    tally,
+    propose_position,
+    tally_opinions,
 )
 from app.funding.applications.policies import GIVE_OPINION, READ_GROUPS
 from app.funding.preparation.domain import (
@@ -23,16 +23,16 @@ from app.funding.preparation.domain import (
     OPINION_WORDS,
     Ground,
     OpinionEvent,
-    check_due,
-    check_stance,
-    sees_opinions,
+    can_see_opinions,
+    validate_due_date,
+    validate_stance,
 )
 from app.kernel.core.actor import Actor, Role
 from app.kernel.core.errors import DomainError
 
 GROUP, OTHER = 7, 8
-OPEN = Voice(OpinionState.OPEN)
-RECUSED = Voice(OpinionState.RECUSED)
+OPEN = CountedOpinion(OpinionState.OPEN)
+RECUSED = CountedOpinion(OpinionState.RECUSED)
 WAY = {
     (OpinionState.OPEN, OpinionEvent.SEND): OpinionState.SENT,
     (OpinionState.OPEN, OpinionEvent.RECUSE): OpinionState.RECUSED,
@@ -40,15 +40,15 @@ WAY = {
 MAY_GIVE = {Role.MEMBER}  # which every seat in a group is loaded as
 
 
-def sent(stance: Stance, ore: int | None = None) -> Voice:
-    return Voice(OpinionState.SENT, stance, ore)
+def sent(stance: Stance, ore: int | None = None) -> CountedOpinion:
+    return CountedOpinion(OpinionState.SENT, stance, ore)
 
 
 def somebody(role: Role, body_id: int | None) -> Actor:
     return Actor(1, 1, "Någon", frozenset({(role, body_id)}))
 
 
-def part(ore: int) -> Voice:
+def part(ore: int) -> CountedOpinion:
     return sent(Stance.GRANT_IN_PART, ore)
 
 
@@ -87,9 +87,9 @@ def test_a_groups_meetings_are_read_by_the_group_the_office_and_the_auditor():
 def test_five_of_seven_that_differ_are_divided():
     voices = [sent(Stance.GRANT)] * 4 + [sent(Stance.REJECT)] + [OPEN] * 2
 
-    assert tally(voices).unity is Unity.DIVIDED
-    assert tally(voices).summary == "5 av 7 har svarat, delade meningar"
-    assert tally(voices).progress == "5 av 7 har svarat"
+    assert tally_opinions(voices).unity is Unity.DIVIDED
+    assert tally_opinions(voices).summary == "5 av 7 har svarat, delade meningar"
+    assert tally_opinions(voices).progress == "5 av 7 har svarat"
 
 
 @pytest.mark.parametrize(
@@ -111,8 +111,8 @@ def test_five_of_seven_that_differ_are_divided():
     ],
 )
 def test_opinions_are_agreed_divided_or_incomplete(voices, unity, words):
-    assert tally(voices).unity is unity
-    assert tally(voices).summary == words
+    assert tally_opinions(voices).unity is unity
+    assert tally_opinions(voices).summary == words
 
 
 ANY_VOICE = st.one_of(
@@ -125,7 +125,7 @@ ANY_VOICE = st.one_of(
 
 @given(st.lists(ANY_VOICE, max_size=9))
 def test_nobody_is_counted_twice_and_agreement_needs_everybody(voices):
-    found = tally(voices)
+    found = tally_opinions(voices)
 
     assert found.asked + found.recused == len(voices)
     assert found.answered <= found.asked
@@ -144,7 +144,7 @@ def test_nobody_is_counted_twice_and_agreement_needs_everybody(voices):
     ],
 )
 def test_most_of_those_who_answered_make_the_proposal_with_the_lowest_amount(voices, proposed):
-    assert proposed_position(voices) == proposed
+    assert propose_position(voices) == proposed
 
 
 @pytest.mark.parametrize(
@@ -164,15 +164,15 @@ def test_rule_part_what_is_missing_or_impossible_is_refused_beside_its_field(
     stance, ore, text, field
 ):
     with pytest.raises(DomainError) as refusal:
-        check_stance(stance, ore, text, 1_000)
+        validate_stance(stance, ore, text, 1_000)
 
     assert refusal.value.field == field
 
 
 def test_an_amount_belongs_to_a_grant_in_part_only():
-    assert check_stance(Stance.GRANT, 500, "", 1_000) is None
-    assert check_stance(Stance.REJECT, 500, "Skäl", 1_000) is None
-    assert check_stance(Stance.GRANT_IN_PART, 999, "Skäl", 1_000) == 999
+    assert validate_stance(Stance.GRANT, 500, "", 1_000) is None
+    assert validate_stance(Stance.REJECT, 500, "Skäl", 1_000) is None
+    assert validate_stance(Stance.GRANT_IN_PART, 999, "Skäl", 1_000) == 999
 
 
 @pytest.mark.parametrize(
@@ -184,14 +184,14 @@ def test_an_amount_belongs_to_a_grant_in_part_only():
 )
 def test_a_last_day_that_nobody_could_keep_is_refused(due_on, meets_on, code):
     with pytest.raises(DomainError) as refusal:
-        check_due(due_on, meets_on, today=date(2017, 2, 15))
+        validate_due_date(due_on, meets_on, today=date(2017, 2, 15))
 
     assert refusal.value.code == code
 
 
 @pytest.mark.parametrize("due_on", [None, date(2017, 2, 15), date(2017, 2, 24)])
 def test_a_last_day_until_the_groups_meeting_is_taken(due_on):
-    check_due(due_on, date(2017, 2, 24), today=date(2017, 2, 15))
+    validate_due_date(due_on, date(2017, 2, 24), today=date(2017, 2, 15))
 
 
 @pytest.mark.parametrize(
@@ -208,14 +208,14 @@ def test_a_last_day_until_the_groups_meeting_is_taken(due_on):
     ],
 )
 def test_rule_prep_others_opinions_are_seen_after_ones_own(unbound, own, others_open, sees):
-    assert sees_opinions(unbound=unbound, own=own, others_open=others_open) is sees
+    assert can_see_opinions(unbound=unbound, own=own, others_open=others_open) is sees
 
 
 def test_rule_k12_who_is_recused_sees_them_when_the_matter_is_decided():
     seen = {"unbound": False, "own": [OpinionState.RECUSED], "others_open": False}
 
-    assert not sees_opinions(**seen)
-    assert sees_opinions(**seen, decided=True)
+    assert not can_see_opinions(**seen)
+    assert can_see_opinions(**seen, decided=True)
 
 
 def test_every_kind_has_its_word():

@@ -9,14 +9,16 @@ from itertools import pairwise
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.funding.agreements.domain import PlannedReport, usual_reports
-from app.funding.reports.domain import ReportState, closed, periods
+from app.funding.agreements.domain import PlannedReport, build_default_reports
+from app.funding.reports.domain import ReportState, compute_periods, get_write_blocker
 
 FIRST, LAST = date(2024, 3, 1), date(2025, 6, 30)
 
 
 def until(last, settled=()):
-    return periods(settled, usual_reports(FIRST, last), starts_on=FIRST, ends_on=last)
+    return compute_periods(
+        settled, build_default_reports(FIRST, last), starts_on=FIRST, ends_on=last
+    )
 
 
 def spans(found):
@@ -33,20 +35,20 @@ def test_half_years_end_in_june_and_december():
         ("Lägesrapport 2", "2024-07-01 – 2024-12-31"),
         ("Slutrapport", "2025-01-01 – 2025-06-30"),
     ]
-    assert periods([], [], starts_on=FIRST, ends_on=LAST) == []
+    assert compute_periods([], [], starts_on=FIRST, ends_on=LAST) == []
 
 
 @given(st.sets(st.dates(FIRST, date(2025, 12, 31)), min_size=1, max_size=8), st.integers(0, 8))
 def test_whatever_the_days_each_day_is_reported_once_and_sending_moves_nothing(days, done):
     reports = [PlannedReport(day, day == max(days)) for day in sorted(days)]
-    found = periods([], reports, starts_on=FIRST, ends_on=LAST)
+    found = compute_periods([], reports, starts_on=FIRST, ends_on=LAST)
     assert (found[0].starts_on, found[-1].ends_on, found[-1].final) == (FIRST, LAST, True)
     assert all(
         a.starts_on <= a.ends_on == b.starts_on - timedelta(days=1) for a, b in pairwise(found)
     )
-    assert spans(periods(sent(found[:done]), reports, starts_on=FIRST, ends_on=LAST)) == spans(
-        found
-    )
+    assert spans(
+        compute_periods(sent(found[:done]), reports, starts_on=FIRST, ends_on=LAST)
+    ) == spans(found)
 
 
 def test_what_is_sent_stays_when_the_end_is_moved():
@@ -71,10 +73,10 @@ def test_the_time_of_a_waived_report_goes_to_the_next():
 
 def test_reports_are_written_in_order_and_late_from_the_day_after():
     first, second, _ = every = until(LAST)
-    assert closed(first, every, date(2024, 2, 29)) == "report.not_begun"
-    assert closed(first, every, FIRST) == ""
-    assert closed(second, every, LAST) == "report.in_order"
-    assert closed(sent(every)[0], every, LAST) == "report.closed"
+    assert get_write_blocker(first, every, date(2024, 2, 29)) == "report.not_begun"
+    assert get_write_blocker(first, every, FIRST) == ""
+    assert get_write_blocker(second, every, LAST) == "report.in_order"
+    assert get_write_blocker(sent(every)[0], every, LAST) == "report.closed"
     assert [first.tag(date(2024, 8, day))[1] for day in (15, 16)] == ["Väntas", "Sen"]
 
 

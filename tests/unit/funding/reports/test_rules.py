@@ -8,15 +8,20 @@ from datetime import date
 import pytest
 
 from app.funding.agreements.domain import GrantedLine
-from app.funding.figures.domain import BreakdownChoice, Listing, with_usual
-from app.funding.figures.domain.goals import reaches, recounted, summary, typed
-from app.funding.figures.domain.showing import without_small
+from app.funding.figures.domain import BreakdownChoice, Listing, merge_with_default_choices
+from app.funding.figures.domain.display import hide_small_groups
+from app.funding.figures.domain.goals import (
+    describe_goals_reached,
+    meets_target,
+    parse_result,
+    recompute_goal,
+)
 from app.funding.reports.domain import SENTENCES, Period
-from app.funding.reports.domain.results import results
-from app.funding.reports.domain.sheet import Sheet, faults, money_remarks
+from app.funding.reports.domain.results import compute_participant_results
+from app.funding.reports.domain.sheet import Sheet, check_report, iter_money_warnings
 
 SPRING = Period(1, date(2024, 1, 1), date(2024, 6, 30), date(2024, 8, 15), final=False)
-USUAL = with_usual(())
+USUAL = merge_with_default_choices(())
 
 
 def sheet(answers, **around):
@@ -25,7 +30,7 @@ def sheet(answers, **around):
 
 
 def wrong(one):
-    return [SENTENCES[fault.code].format_map(fault.details) for fault in faults(one)]
+    return [SENTENCES[fault.code].format_map(fault.details) for fault in check_report(one)]
 
 
 def women(new=0, work=0, health=0):
@@ -63,7 +68,9 @@ def test_rule_ends_reasons_add_up_for_each_gender():
 
 
 def test_a_breakdown_that_has_ended_is_asked_for_only_where_it_is_answered():
-    choices = with_usual([BreakdownChoice("work", Listing.REASON, "Arbete", last_year=2023)])
+    choices = merge_with_default_choices(
+        [BreakdownChoice("work", Listing.REASON, "Arbete", last_year=2023)]
+    )
     assert "why-work-men" not in sheet(women(1), choices=choices).questions
     assert "why-work-men" in sheet(women(1, 1), choices=choices).questions
 
@@ -86,7 +93,7 @@ def test_a_breakdown_that_has_ended_is_asked_for_only_where_it_is_answered():
     ],
 )
 def test_rule_share_per_cent_is_counted_from_a_named_whole(text, read):
-    assert (typed(text).fault or " ".join(typed(text).words.split())) == read
+    assert (parse_result(text).fault or " ".join(parse_result(text).words.split())) == read
 
 
 @pytest.mark.parametrize(
@@ -102,7 +109,7 @@ def test_rule_share_per_cent_is_counted_from_a_named_whole(text, read):
     ],
 )
 def test_a_plain_target_is_compared_with_the_result(target, result, met):
-    assert reaches(target, typed(result)) is met
+    assert meets_target(target, parse_result(result)) is met
 
 
 def test_rule_goal_each_has_a_result_a_miss_a_comment_and_none_stays_open():
@@ -114,7 +121,7 @@ def test_rule_goal_each_has_a_result_a_miss_a_comment_and_none_stays_open():
         return sheet(women(20, 2, 16) | answers, agreed_goals=goals, period=period)
 
     def codes(**said):
-        return [one.code for one in faults(of(**said))]
+        return [one.code for one in check_report(of(**said))]
 
     assert codes() == ["goal.no_result", "goal.no_verdict"]
     assert codes(result="11 %", verdict="missed") == ["goal.per_cent", "goal.no_comment"]
@@ -125,25 +132,28 @@ def test_rule_goal_each_has_a_result_a_miss_a_comment_and_none_stays_open():
         == []
     )
     assert "goal.no_verdict" in codes(period=replace(SPRING, final=True), verdict="open")
-    again = recounted(
+    again = recompute_goal(
         of(measure="work", verdict="missed").outcome(key), sheet(women(20, 3, 15)).counts, USUAL
     )
     assert (again.value, again.verdict) == (3, "missed")
     assert of(measure="participants").result(key).words == "20 deltagare"
-    assert summary([of(verdict="open").outcome(key)]) == "0 av 1 uppnådda, 1 återstår att bedöma"
+    assert (
+        describe_goals_reached([of(verdict="open").outcome(key)])
+        == "0 av 1 uppnådda, 1 återstår att bedöma"
+    )
 
 
 def test_money_that_was_used_stays_when_its_line_is_moved():
     granted = [GrantedLine("Lokal", 2024, 500_00), GrantedLine("Lokal", 2025, 500_00)]
     [name] = sheet({}, granted=granted).lines
     first = sheet({name: 300_00, "forecast": 299_00}, granted=granted)
-    assert [one.code for one in faults(first)] == ["report.forecast"]
+    assert [one.code for one in check_report(first)] == ["report.forecast"]
     assert name in sheet({}, sent=first.counts).lines
-    over, lower = money_remarks(sheet({name: 200_00}, earlier=[first.counts]))
+    over, lower = iter_money_warnings(sheet({name: 200_00}, earlier=[first.counts]))
     assert "200\xa0kr mer än beviljat" in over
     assert "lägre än förra rapportens 300" in lower
-    assert first.carried_over(first.answers, date(2024, 6, 30)) == {}
-    assert first.carried_over(first.answers, date(2024, 12, 31)) == {name: 300_00}
+    assert first.carry_over_answers(first.answers, date(2024, 6, 30)) == {}
+    assert first.carry_over_answers(first.answers, date(2024, 12, 31)) == {name: 300_00}
 
 
 @pytest.mark.parametrize(
@@ -158,14 +168,14 @@ def test_money_that_was_used_stays_when_its_line_is_moved():
 )
 def test_rule_small_hides_the_group_and_what_would_reveal_it(parts, shown):
     cells = dict(enumerate((*parts, sum(parts))))
-    assert tuple(without_small(cells, [(3, [0, 1, 2])], 5).values()) == shown
+    assert tuple(hide_small_groups(cells, [(3, [0, 1, 2])], 5).values()) == shown
 
 
 def test_rule_small_neither_the_total_nor_the_rest_gives_anybody_away():
     counts = {1: sheet(women(40, 2, 16)).counts, 2: sheet(women(40, 10, 10)).counts}
-    found = results(counts, USUAL, least=5)
+    found = compute_participant_results(counts, USUAL, least=5)
     assert [one["to_work"] for one in (*found.lines.values(), found.whole)] == [None, None, 12]
-    all_but_one = results({1: sheet(women(40, 12, 1)).counts}, USUAL, least=5)
+    all_but_one = compute_participant_results({1: sheet(women(40, 12, 1)).counts}, USUAL, least=5)
     assert (all_but_one.whole["ended"], all_but_one.whole["to_work"]) == (13, None)
     assert not all_but_one.reasons
     assert "arbete" not in all_but_one.summary()
@@ -173,11 +183,13 @@ def test_rule_small_neither_the_total_nor_the_rest_gives_anybody_away():
 
 def test_rule_small_a_nought_does_not_tell_how_it_went_for_a_few():
     counts = {1: sheet(women(40, 0, 2)).counts, 2: sheet(women(40, 10, 10)).counts}
-    found = results(counts, USUAL, least=5)
+    found = compute_participant_results(counts, USUAL, least=5)
     assert [one["to_work"] for one in (*found.lines.values(), found.whole)] == [None, None, 10]
 
 
 def test_rule_small_the_sentences_say_no_more_than_the_table():
-    assert results({1: sheet(women(2)).counts}, USUAL, least=5).summary() == ""
-    one_man = results({1: sheet(women(20) | {"new-men": 1}).counts}, USUAL, least=5)
+    assert compute_participant_results({1: sheet(women(2)).counts}, USUAL, least=5).summary() == ""
+    one_man = compute_participant_results(
+        {1: sheet(women(20) | {"new-men": 1}).counts}, USUAL, least=5
+    )
     assert one_man.summary() == "Rapporterna omfattar 21 deltagare."

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app.funding.rulings.domain.frame import FrameFacts, frame_years
+from app.funding.rulings.domain.frame import FrameFacts, compute_frame_years
 
 
 def test_rule_frame_room_is_frame_less_decided_and_reserved():
@@ -18,7 +18,7 @@ def test_rule_frame_room_is_frame_less_decided_and_reserved():
         here={2017: 400, 2018: 30},
         here_reserved={2017: 200},
     )
-    one, two, three, four = frame_years(facts, first=2017)
+    one, two, three, four = compute_frame_years(facts, first=2017)
     assert (one.room, one.if_agenda, one.if_here) == (450, 450, 250)
     assert one.elsewhere == 0  # what is reserved is for the application itself
     assert one.if_here == one.frame - one.decided - one.elsewhere - one.on_agenda - one.here
@@ -28,7 +28,7 @@ def test_rule_frame_room_is_frame_less_decided_and_reserved():
 
 def test_rule_frame_shows_this_year_the_next_three_and_what_is_asked_for():
     """Rule FRAME."""
-    found = frame_years(FrameFacts(), first=2017, years={2023})
+    found = compute_frame_years(FrameFacts(), first=2017, years={2023})
     assert [one.year for one in found] == [2017, 2018, 2019, 2020, 2023]
     assert [one.room for one in found] == [None] * 5
 
@@ -48,4 +48,4 @@ def test_rule_frame_shows_this_year_the_next_three_and_what_is_asked_for():
 )
 def test_rule_frame_warns_in_a_word(facts, word):
     """Rule FRAME."""
-    assert frame_years(facts, first=2017)[0].warning == word
+    assert compute_frame_years(facts, first=2017)[0].warning == word

@@ -14,13 +14,13 @@ from app.funding.rulings.domain import (
     AppliedLine,
     Matter,
     Ruling,
-    applied_lines,
-    asked,
-    cell_errors,
-    check_ruling,
-    clauses,
-    in_full,
-    tidied,
+    build_applied_lines,
+    build_clauses,
+    check_amounts,
+    describe_application,
+    get_full_amounts,
+    normalise_ruling,
+    validate_ruling,
 )
 from app.kernel.core.errors import DomainError
 
@@ -36,7 +36,7 @@ def test_without_costs_of_its_own_the_whole_amount_is_one_line():
     budget = ApplicationBudget(
         costs=(Cost("staff", amounts={"2017": 5}),), applied={2018: 2, 2017: 1, 2019: 0}
     )
-    assert applied_lines(budget) == (AppliedLine(0, "Medfinansiering", {2017: 1, 2018: 2}),)
+    assert build_applied_lines(budget) == (AppliedLine(0, "Medfinansiering", {2017: 1, 2018: 2}),)
 
 
 def test_costs_that_the_association_pays_are_the_lines_when_they_add_up():
@@ -45,11 +45,11 @@ def test_costs_that_the_association_pays_are_the_lines_when_they_add_up():
         Cost("premises", "Lokal i Älvby", ASSOCIATION, {"2017": 1, "2018": 2}),
         Cost("staff", "Kommunens", "Älvby kommun", {"2017": 9}),
     )
-    assert applied_lines(ApplicationBudget(costs=costs, applied={2017: 4, 2018: 2})) == (
+    assert build_applied_lines(ApplicationBudget(costs=costs, applied={2017: 4, 2018: 2})) == (
         AppliedLine(1, "Personal", {2017: 3}),
         AppliedLine(2, "Lokal i Älvby", {2017: 1, 2018: 2}),
     )
-    (one,) = applied_lines(ApplicationBudget(costs=costs, applied={2017: 4}))
+    (one,) = build_applied_lines(ApplicationBudget(costs=costs, applied={2017: 4}))
     assert one.text == "Medfinansiering"
 
 
@@ -59,15 +59,15 @@ def test_what_nobody_is_chosen_to_pay_is_a_line_beside_the_others():
         Cost("premises", "Lokal i Älvby", amounts={"2017": 2, "2018": 2}),
     )
     budget = ApplicationBudget(costs=costs, applied={2017: 5, 2018: 1})
-    assert applied_lines(budget) == (
+    assert build_applied_lines(budget) == (
         AppliedLine(1, "Personal", {2017: 3}),
         AppliedLine(SHARED, "Lokal i Älvby", {2017: 2, 2018: 1}),
     )
     more = ApplicationBudget(
         costs=(*costs, Cost("travel", amounts={"2018": 1})), applied=budget.applied
     )
-    assert applied_lines(more)[-1].text == "Del av övriga kostnader"
-    assert applied_lines(more, in_one=True) == (
+    assert build_applied_lines(more)[-1].text == "Del av övriga kostnader"
+    assert build_applied_lines(more, in_one=True) == (
         AppliedLine(0, "Medfinansiering", {2017: 5, 2018: 1}),
     )
 
@@ -84,7 +84,7 @@ def test_what_nobody_is_chosen_to_pay_is_a_line_beside_the_others():
 )
 def test_rule_part_each_line_and_year_is_held_by_itself(amounts, codes):
     """Rule PART."""
-    found = cell_errors(TWO, amounts)
+    found = check_amounts(TWO, amounts)
     assert [error.code for error in found.values()] == codes
 
 
@@ -92,7 +92,7 @@ def test_rule_part_each_line_and_year_is_held_by_itself(amounts, codes):
     ("ruling", "code", "field"),
     [
         (Ruling(DecisionKind.GRANT_IN_PART), "grant.nothing", "kind"),
-        (Ruling(DecisionKind.GRANT_IN_PART, in_full(WHOLE)), "grant.not_less", "kind"),
+        (Ruling(DecisionKind.GRANT_IN_PART, get_full_amounts(WHOLE)), "grant.not_less", "kind"),
         (
             Ruling(DecisionKind.GRANT_IN_PART, {(2017, 0): 10_000_001}),
             "grant.above_applied",
@@ -105,14 +105,14 @@ def test_rule_part_each_line_and_year_is_held_by_itself(amounts, codes):
 def test_rule_part_and_a5_a_ruling_says_what_its_kind_asks_for(ruling, code, field):
     """Rules PART, A5."""
     with pytest.raises(DomainError) as refusal:
-        check_ruling(ruling, WHOLE)
+        validate_ruling(ruling, WHOLE)
     assert (refusal.value.code, refusal.value.field) == (code, field)
 
 
 @pytest.mark.parametrize(
     "ruling",
     [
-        Ruling(DecisionKind.GRANT, in_full(WHOLE)),
+        Ruling(DecisionKind.GRANT, get_full_amounts(WHOLE)),
         Ruling(DecisionKind.GRANT_IN_PART, {(2017, 0): 9_999_999, (2018, 0): 20_000_000}),
         Ruling(DecisionKind.REJECT, reasons="Medel saknas."),
         Ruling(DecisionKind.REFER_BACK, refer_to="till LSG"),
@@ -120,8 +120,8 @@ def test_rule_part_and_a5_a_ruling_says_what_its_kind_asks_for(ruling, code, fie
     ],
 )
 def test_a_whole_ruling_passes(ruling):
-    check_ruling(ruling, WHOLE)
-    assert tidied(ruling, WHOLE) == ruling
+    validate_ruling(ruling, WHOLE)
+    assert normalise_ruling(ruling, WHOLE) == ruling
 
 
 def test_what_a_kind_has_no_use_for_is_left_out():
@@ -133,8 +133,8 @@ def test_what_a_kind_has_no_use_for_is_left_out():
         "till LSG",
         date(2017, 4, 28),
     )
-    assert tidied(everything, WHOLE) == Ruling(
-        DecisionKind.GRANT, in_full(WHOLE), conditions=("Rapport", "slutrapport lämnas")
+    assert normalise_ruling(everything, WHOLE) == Ruling(
+        DecisionKind.GRANT, get_full_amounts(WHOLE), conditions=("Rapport", "slutrapport lämnas")
     )
     assert Ruling(DecisionKind.REJECT, {(2017, 0): 1}).total == 0
 
@@ -143,7 +143,7 @@ def test_what_a_kind_has_no_use_for_is_left_out():
     ("ruling", "matter", "lines", "said"),
     [
         (
-            Ruling(DecisionKind.GRANT, in_full(WHOLE)),
+            Ruling(DecisionKind.GRANT, get_full_amounts(WHOLE)),
             MATTER,
             WHOLE,
             [
@@ -225,7 +225,7 @@ def test_what_a_kind_has_no_use_for_is_left_out():
     ],
 )
 def test_a_ruling_is_said_in_official_swedish(ruling, matter, lines, said):
-    assert list(clauses(ruling, matter, lines)) == said
+    assert list(build_clauses(ruling, matter, lines)) == said
 
 
 @pytest.mark.parametrize(
@@ -241,7 +241,7 @@ def test_a_ruling_is_said_in_official_swedish(ruling, matter, lines, said):
 def test_rule_a5_reasons_are_quoted_and_the_former_wording_is_known(reasons, quoted, in_release_2):
     """Rule A5."""
     start = "avslå ansökan från A om medfinansiering av insatsen B"
-    generated = clauses(Ruling(DecisionKind.REJECT, reasons=reasons), Matter("A", "B"))
+    generated = build_clauses(Ruling(DecisionKind.REJECT, reasons=reasons), Matter("A", "B"))
 
     assert generated == (f"{start} med följande motivering: {quoted}",)
     assert word_as_release_2(generated, reasons) == (f"{start} {in_release_2}",)
@@ -269,18 +269,18 @@ def test_parts_of_sentences():
     ],
 )
 def test_what_is_asked_for_is_said_above_the_proposal(matter, ore, said):
-    assert said in asked(matter, ore)
+    assert said in describe_application(matter, ore)
 
 
 def test_costs_that_nobody_else_pays_are_lines_of_their_own():
     costs = (Cost("staff", amounts={"2017": 700}), Cost("travel", amounts={"2017": 300}))
-    lines = applied_lines(ApplicationBudget(("2017",), costs, applied={2017: 1_000}))
+    lines = build_applied_lines(ApplicationBudget(("2017",), costs, applied={2017: 1_000}))
     assert [one.text for one in lines] == ["Personal", "Resor och logi"]
 
 
 def test_a_change_of_content_without_money_is_asked_for_as_a_change():
     matter = Matter("Medlefors", "Bron", ApplicationKind.CHANGE)
-    assert asked(matter, 0) == "Medlefors ansöker om ändring av insatsen Bron."
+    assert describe_application(matter, 0) == "Medlefors ansöker om ändring av insatsen Bron."
 
 
 def test_conditions_are_still_recognised_as_release_2_worded_them():

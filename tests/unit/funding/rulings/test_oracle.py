@@ -17,18 +17,18 @@ from app.funding.applications.domain.budget import (
     ApplicationBudget,
     Cost,
     Financing,
-    answers_of,
-    budget_of,
+    read_budget,
+    serialize_budget,
 )
 from app.funding.rulings.domain import (
     AppliedLine,
     Ruling,
-    applied_lines,
-    cell_errors,
-    check_ruling,
-    in_full,
+    build_applied_lines,
+    check_amounts,
+    get_full_amounts,
+    validate_ruling,
 )
-from app.funding.rulings.domain.frame import FrameFacts, frame_years
+from app.funding.rulings.domain.frame import FrameFacts, compute_frame_years
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import to_ore
 
@@ -86,7 +86,7 @@ def test_costs_and_financing_add_up_as_in_the_workbook(row):
     assert budget.total_financing == ore(financing)
     assert budget.total_cost - budget.total_financing == ore(difference)
     assert (budget.total_cost == budget.total_financing) is (agrees == "ja")
-    assert budget_of(answers_of(budget)) == budget
+    assert read_budget(serialize_budget(budget)) == budget
 
 
 def by_name(sheet: str) -> Iterator[tuple[str, dict[str, int]]]:
@@ -110,10 +110,10 @@ def test_every_period_sums_as_in_the_workbook():
 def test_what_is_applied_for_follows_the_lines_where_the_association_alone_pays(name):
     budget = budgets()[name]
 
-    lines = applied_lines(budget)
+    lines = build_applied_lines(budget)
 
     assert len(lines) == len(budget.costs)
-    assert sum(in_full(lines).values()) == budget.total_applied
+    assert sum(get_full_amounts(lines).values()) == budget.total_applied
 
 
 def cases(name: str) -> tuple[tuple[AppliedLine, ...], dict[tuple[int, int], int], list[bool]]:
@@ -132,15 +132,15 @@ def test_rule_part_a_grant_in_part_is_less_in_all_and_never_more_on_a_line(row):
     lines, amounts, allowed = cases(name)
     ruling = Ruling(DecisionKind.GRANT_IN_PART, amounts)
 
-    assert sum(in_full(lines).values()) == ore(applied)
+    assert sum(get_full_amounts(lines).values()) == ore(applied)
     assert ruling.total == ore(granted)
-    assert [cell not in cell_errors(lines, amounts) for cell in amounts] == allowed
-    assert (not cell_errors(lines, amounts)) is (all_lines == "ja")
+    assert [cell not in check_amounts(lines, amounts) for cell in amounts] == allowed
+    assert (not check_amounts(lines, amounts)) is (all_lines == "ja")
     if in_part == "ja":
-        check_ruling(ruling, lines)
+        validate_ruling(ruling, lines)
     else:
         with pytest.raises(DomainError):
-            check_ruling(ruling, lines)
+            validate_ruling(ruling, lines)
 
 
 @pytest.mark.parametrize("row", sheets()["Ram"], ids=lambda row: str(row[0]))
@@ -156,7 +156,7 @@ def test_rule_frame_the_room_is_what_the_workbook_says(row):
         here_reserved={year: ore(here_reserved)},
     )
 
-    found = frame_years(facts, first=year)[0]
+    found = compute_frame_years(facts, first=year)[0]
 
     assert [found.room, found.if_agenda, found.if_here] == [ore(amount) for amount in row[8:]]
     assert bool(found.warning) is (min(ore(amount) for amount in row[8:]) < 0)

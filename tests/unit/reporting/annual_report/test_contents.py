@@ -11,7 +11,7 @@ from PIL import Image
 from app.documents.letterhead.images import clean_picture
 from app.documents.letterhead.uploads import UnusableFileError
 from app.finance.statements.domain import Statements
-from app.funding.figures.domain import keeping, prose, secrecy
+from app.funding.figures.domain import prose, secrecy, snapshots
 from app.funding.figures.domain.exhibits import (
     Caption,
     Cell,
@@ -21,7 +21,7 @@ from app.funding.figures.domain.exhibits import (
     Row,
     Table,
     WholeDocument,
-    count_cell,
+    build_count_cell,
     iter_words,
 )
 from app.reporting.annual_report.domain import PaperKind, check_interim_period, initiatives, notes
@@ -33,7 +33,9 @@ from app.reporting.goals.domain.chapters import without_repeats
 
 def table(key: str, caption: str, *counts: int | None, label: str = "Rad") -> Table:
     columns = ("Insats", "Deltagare", "Kvinnor", "Män")[: len(counts) + 1]
-    return Table(key, caption, columns, (Row("initiative-1", label, (*map(count_cell, counts),)),))
+    return Table(
+        key, caption, columns, (Row("initiative-1", label, (*map(build_count_cell, counts),)),)
+    )
 
 
 NOTES = (table("note_1", "Not 1. Intäkter", 7), table("note_2", "Not 2. Kostnader", 6))
@@ -75,7 +77,7 @@ def page(facts: InitiativeFacts = FACTS, counts=(20, 12, 8), review=None):
     ],
 )
 def test_a_typed_table_of_numbers_is_pointed_out_without_any_unit(text, is_typed):
-    assert (prose.Remark(prose.TYPED_TABLE, stops=False) in prose.remarks(text, {})) is is_typed
+    assert (prose.Remark(prose.TYPED_TABLE, stops=False) in prose.check_prose(text, {})) is is_typed
 
 
 def test_own_notes_follow_the_computed_ones_and_continue_their_numbers():
@@ -239,8 +241,8 @@ def test_pictures_are_frozen_with_the_document_and_one_frozen_without_them_still
     old = {"kind": "", "title": "", "day": "2025-03-01", "annexes": [], "signers": []}
     old |= {"chapters": [{"heading": "Ett", "parts": ["Text"], "level": 1}]}
 
-    assert keeping.read(keeping.written(paper)) == paper
-    opened = keeping.read(json.dumps(old))
+    assert snapshots.deserialize_document(snapshots.serialize_document(paper)) == paper
+    opened = snapshots.deserialize_document(json.dumps(old))
     assert (opened.cover, opened.attestation, opened.edition) == (None, "", 1)
 
 

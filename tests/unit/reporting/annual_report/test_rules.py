@@ -8,7 +8,7 @@ from datetime import date
 import pytest
 
 from app.finance.statements.domain import FailedCheck, MissingInput, Statements
-from app.funding.figures.domain import keeping, prose
+from app.funding.figures.domain import prose, snapshots
 from app.funding.figures.domain.exhibits import (
     Cell,
     Chapter,
@@ -47,8 +47,8 @@ def test_rule_f22_those_who_decided_and_still_sit_are_awaited():
 
 def test_fields_are_filled_however_they_are_typed():
     text = "{{resultat}}, {{ Eget Kapital }}, {{intäkter}} och {{okänt}}"
-    assert prose.filled(text, FIELDS) == "423 486 kr, 9 kr, {{intäkter}} och {{okänt}}"
-    assert [one.text for one in prose.remarks(f"{text} {{{{resultat}}", FIELDS)] == [
+    assert prose.fill_fields(text, FIELDS) == "423 486 kr, 9 kr, {{intäkter}} och {{okänt}}"
+    assert [one.text for one in prose.check_prose(f"{text} {{{{resultat}}", FIELDS)] == [
         "Fältet {{okänt}} finns inte. Välj ett fält ur listan.",
         "Det finns inget värde för {{intäkter}} ännu.",
         "”{{resultat}” är inget helt fält. Ett fält har två klamrar på varje sida.",
@@ -57,14 +57,15 @@ def test_fields_are_filled_however_they_are_typed():
 
 @pytest.mark.parametrize("typed", ["1\u00a0200 000 kr", "31%", "30,5 procent", "4,2 Mkr", "500:-"])
 def test_a_typed_figure_is_pointed_out_and_stops_nothing(typed):
-    (remark,) = prose.remarks(f"År 2024 blev det {typed}.", FIELDS)
+    (remark,) = prose.check_prose(f"År 2024 blev det {typed}.", FIELDS)
     assert (f": {typed}." in remark.text, remark.stops) == (True, False)
 
 
 def test_days_and_counts_are_no_typed_figures_and_many_are_cut_short():
-    assert prose.remarks("Den 3 mars 2024 fanns 12 kriterier i § 5.", FIELDS) == []
+    assert prose.check_prose("Den 3 mars 2024 fanns 12 kriterier i § 5.", FIELDS) == []
     assert (
-        "4 kr och 2 till." in prose.remarks(" ".join(f"{n} kr" for n in range(7)), FIELDS)[0].text
+        "4 kr och 2 till."
+        in prose.check_prose(" ".join(f"{n} kr" for n in range(7)), FIELDS)[0].text
     )
 
 
@@ -127,22 +128,25 @@ def test_a_frozen_paper_is_read_as_it_was_written_and_only_numbers_count_as_chan
     paper = WholeDocument(
         "Slag", "Titel", date(2025, 3, 1), chapters, signers=(DocumentSigner("Bo", "Ordf."),)
     )
-    assert keeping.read(keeping.written(paper)) == paper
+    assert snapshots.deserialize_document(snapshots.serialize_document(paper)) == paper
     reworded = replace(TABLE, caption="Annan")
     other = replace(TABLE, rows=(Row("r", "Rad", (Cell("2", 200, Unit.ORE),)),))
-    assert keeping.changed([TABLE], [reworded]) == []
-    assert keeping.changed([TABLE], [other]) == ["Resultat"]
+    assert snapshots.list_changed_tables([TABLE], [reworded]) == []
+    assert snapshots.list_changed_tables([TABLE], [other]) == ["Resultat"]
 
 
 def test_a_unit_after_a_field_is_printed_once_and_single_braces_are_pointed_out():
     text = "{{resultat}} kr, {{resultat}} kronor, {{resultat}} kring {{intäkter}} kr"
-    assert prose.filled(text, FIELDS) == "423 486 kr, 423 486 kr, 423 486 kr kring {{intäkter}} kr"
-    assert prose.filled("{{resultat}} %", FIELDS) == "423 486 kr %"
-    (remark,) = prose.remarks("{resultat} och {annat}", FIELDS)
+    assert (
+        prose.fill_fields(text, FIELDS)
+        == "423 486 kr, 423 486 kr, 423 486 kr kring {{intäkter}} kr"
+    )
+    assert prose.fill_fields("{{resultat}} %", FIELDS) == "423 486 kr %"
+    (remark,) = prose.check_prose("{resultat} och {annat}", FIELDS)
     assert (remark.text.startswith("”{resultat}” är inget helt fält"), remark.stops) == (True, True)
 
 
 def test_a_whole_that_the_field_names_already_is_pointed_out():
     known = {**FIELDS, "andel": ProseField("andel", "", "90 % av kostnaderna")}
-    (remark,) = prose.remarks("{{andel}} av allt och {{resultat}} av det", known)
+    (remark,) = prose.check_prose("{{andel}} av allt och {{resultat}} av det", known)
     assert ("blir ”90 % av kostnaderna”" in remark.text, remark.stops) == (True, False)

@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from app.funding.figures.domain import keeping, prose, secrecy
+from app.funding.figures.domain import prose, secrecy, snapshots
 from app.funding.figures.domain.exhibits import Chapter, WholeDocument
 from app.kernel.text.rich_text import RichText
 from app.reporting.annual_report.domain import notes
@@ -18,7 +18,7 @@ TEXT = RichText.from_blocks(
 
 
 def test_fields_are_filled_and_notes_split_without_reading_any_sign():
-    filled = prose.filled(TEXT, {"ar": prose.ProseField("ar", "Året", "2026")})
+    filled = prose.fill_fields(TEXT, {"ar": prose.ProseField("ar", "Året", "2026")})
     comment, [note] = notes.split_notes(secrecy.mask_names(filled, ["Bron"]))
     assert comment.blocks == [DEFICIT]
     assert note.heading == "Not 9 Hyra"
@@ -32,5 +32,7 @@ def test_fields_are_filled_and_notes_split_without_reading_any_sign():
 
 def test_a_frozen_document_keeps_blocks_beside_older_text():
     paper = WholeDocument("Slag", "Titel", date(2026, 1, 1), (Chapter("Ett", (TEXT, "- Äldre")),))
-    written, older = keeping.read(keeping.written(paper)).chapters[0].parts
+    written, older = (
+        snapshots.deserialize_document(snapshots.serialize_document(paper)).chapters[0].parts
+    )
     assert (written.blocks, type(older)) == (TEXT.blocks, str)

@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.funding.figures.domain import FigureCount, Gender, Measure, with_usual
+from app.funding.figures.domain import FigureCount, Gender, Measure, merge_with_default_choices
 from app.funding.figures.domain.goals import GoalVerdict
 from app.kernel.core.errors import DomainError
 from app.reporting.goals.domain import chapters, check_texts, gender, goals
@@ -253,7 +253,7 @@ def year_of(platforms, least):
                 yield FigureCount(measure, date(2020, 1, 1), date(2020, 12, 31), n, whom, key)
 
     reported = {n: list(counts(rows)) for n, rows in enumerate(platforms.values())}
-    found = participants(reported, with_usual([]), year=2020, least=least)
+    found = participants(reported, merge_with_default_choices([]), year=2020, least=least)
     tables = found.tables(dict(enumerate(platforms)))
     return found, {row.label: [c.text for c in row.cells] for one in tables for row in one.rows}
 

@@ -4,8 +4,8 @@ from hypothesis import given, seed
 from hypothesis import strategies as st
 
 from app.funding.figures.domain import Gender
+from app.funding.figures.domain.display import format_share, reveals_persons
 from app.funding.figures.domain.goals import GoalResult
-from app.funding.figures.domain.showing import reveals_persons, share
 from app.reporting.goals.domain.goals import of_persons
 from app.reporting.indicators.domain import Share
 from app.reporting.indicators.domain.entries import REGISTER, FigureEntry
@@ -119,5 +119,7 @@ def test_goals_and_the_register_study_hide_the_same_shares_of_persons(pair):
     study = results(2026, own=[typed], least=PERSONS, fewest_persons=PERSONS).figures[REGISTER]
 
     assert reveals_persons(part, whole, PERSONS) == is_hidden
-    assert of_persons(GoalResult(share(*pair, "avslutade"), *pair), PERSONS).hidden == is_hidden
+    assert (
+        of_persons(GoalResult(format_share(*pair, "avslutade"), *pair), PERSONS).hidden == is_hidden
+    )
     assert (study.share is None) == is_hidden

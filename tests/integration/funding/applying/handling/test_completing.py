@@ -9,11 +9,11 @@ from app.association.register.domain import RecordDirection
 from app.documents.files import services as files
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState, CompletionState
-from app.funding.applications.queries import attached_files, open_request
+from app.funding.applications.queries import find_open_completion_request, list_attachments
 from app.funding.applying import queries as applying_queries
 from app.funding.applying.services import completions
-from app.funding.casework.queries.tasks import waiting
-from app.funding.casework.queries.workspace import events
+from app.funding.casework.queries.tasks import list_waiting_applications
+from app.funding.casework.queries.workspace import list_events
 from app.funding.casework.services import intake
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.errors import DomainError, NotFound
@@ -58,10 +58,10 @@ class TestRequest:
     def test_only_the_pages_asked_about_are_open(self, db_session, make, ask):
         found = make()
         ask(found)
-        access = queries.access(db_session, found)
+        access = queries.load_access(db_session, found)
         assert access.completion_open
         assert access.asked == {"target_group", "budget"}
-        assert [key for key in ("budget", "goals") if access.opens(key)] == ["budget"]
+        assert [key for key in ("budget", "goals") if access.can_edit_page(key)] == ["budget"]
 
     def test_there_is_one_at_a_time(self, make, ask):
         found = make()
@@ -101,7 +101,7 @@ class TestWithdrawRequest:
             db_session, actor=office_actor, application_id=found.id, number=made.number
         )
         assert made.state is CompletionState.WITHDRAWN
-        assert not queries.access(db_session, found).completion_open
+        assert not queries.load_access(db_session, found).completion_open
         assert outbox()[-1].heading == "Ni behöver inte komplettera ansökan Vägen vidare"
         assert ask(found).number == 2
 
@@ -118,13 +118,13 @@ class TestWithdrawRequest:
         self, db_session, make, ask, office_actor, applicant_actor, change
     ):
         found = make()
-        before = queries.answers(db_session, found.id)
+        before = queries.get_answers(db_session, found.id)
         ask(found)
         change(found, men=77)
         completions.withdraw_request(
             db_session, actor=office_actor, application_id=found.id, number=1
         )
-        assert queries.answers(db_session, found.id) == before
+        assert queries.get_answers(db_session, found.id) == before
         (kept,) = [one for one in audit_log.list_entries(db_session, found) if one.details]
         assert kept.details["replaced"] == [["Målgrupp, Antal män", "77"]]
 
@@ -135,8 +135,8 @@ class TestWithdrawRequest:
         ask(found, points=[("files", "Bifoga intyget.")])
         attach(found, b"Intyg")
         change(found, men=39)
-        completions.answer(db_session, actor=applicant_actor, application_id=found.id)
-        (sent,) = attached_files(db_session, found.id)
+        completions.submit_completion(db_session, actor=applicant_actor, application_id=found.id)
+        (sent,) = list_attachments(db_session, found.id)
 
         ask(found, points=[("files", "Bifoga planen.")])
         sent.removed_at = kernel_clock.now()
@@ -144,7 +144,7 @@ class TestWithdrawRequest:
         completions.withdraw_request(
             db_session, actor=office_actor, application_id=found.id, number=2
         )
-        assert list(attached_files(db_session, found.id)) == [sent]
+        assert list(list_attachments(db_session, found.id)) == [sent]
         assert added.removed_at is not None
 
     def test_another_number_is_not_found(self, db_session, make, ask, office_actor):
@@ -162,17 +162,17 @@ class TestAnswer:
     ):
         found = make()
         made = ask(found)
-        before = applying_queries.submission(db_session, found.id, 1).content["sections"][
+        before = applying_queries.get_submission(db_session, found.id, 1).content["sections"][
             "target_group"
         ]
         change(found, men=77)
-        completions.answer(db_session, actor=applicant_actor, application_id=found.id)
+        completions.submit_completion(db_session, actor=applicant_actor, application_id=found.id)
 
         assert (made.state, made.answer_number) == (CompletionState.ANSWERED, 2)
-        first = applying_queries.submission(db_session, found.id, 1).content["sections"][
+        first = applying_queries.get_submission(db_session, found.id, 1).content["sections"][
             "target_group"
         ]
-        second = applying_queries.submission(db_session, found.id, 2).content["sections"][
+        second = applying_queries.get_submission(db_session, found.id, 2).content["sections"][
             "target_group"
         ]
         assert first == before
@@ -187,15 +187,19 @@ class TestAnswer:
         ask(found)
         change(found, men=None, women=None)
         with pytest.raises(DomainError) as refusal:
-            completions.answer(db_session, actor=applicant_actor, application_id=found.id)
+            completions.submit_completion(
+                db_session, actor=applicant_actor, application_id=found.id
+            )
         assert code(refusal) == "completion.still_missing"
-        assert open_request(db_session, found.id) is not None
+        assert find_open_completion_request(db_session, found.id) is not None
 
     def test_an_answer_changes_something(self, db_session, make, ask, applicant_actor):
         found = make()
         ask(found)
         with pytest.raises(DomainError) as refusal:
-            completions.answer(db_session, actor=applicant_actor, application_id=found.id)
+            completions.submit_completion(
+                db_session, actor=applicant_actor, application_id=found.id
+            )
         assert code(refusal) == "completion.nothing_changed"
 
     def test_rule_f5_what_the_office_let_through_does_not_stop_the_answer(
@@ -208,12 +212,14 @@ class TestAnswer:
         ask(found, points=[("parties", "Skriv vad kommunen bidrar med.")])
         rows = full_answers()["parties"]["parties"][:1] * 2
         change(found, "parties", parties=rows)
-        completions.answer(db_session, actor=applicant_actor, application_id=found.id)
-        assert open_request(db_session, found.id) is None
+        completions.submit_completion(db_session, actor=applicant_actor, application_id=found.id)
+        assert find_open_completion_request(db_session, found.id) is None
 
     def test_without_a_request_there_is_nothing_to_answer(self, db_session, make, applicant_actor):
         with pytest.raises(DomainError) as refusal:
-            completions.answer(db_session, actor=applicant_actor, application_id=make().id)
+            completions.submit_completion(
+                db_session, actor=applicant_actor, application_id=make().id
+            )
         assert code(refusal) == "completion.none_open"
 
     def test_the_office_reads_it_once(
@@ -226,25 +232,25 @@ class TestAnswer:
         assert code(refusal) == "completion.not_answered"
 
         change(found, men=77)
-        completions.answer(db_session, actor=applicant_actor, application_id=found.id)
-        assert [row.answer_number for row in waiting(db_session)] == [2]
+        completions.submit_completion(db_session, actor=applicant_actor, application_id=found.id)
+        assert [row.answer_number for row in list_waiting_applications(db_session)] == [2]
         for _ in range(2):
             made = completions.mark_read(
                 db_session, actor=office_actor, application_id=found.id, number=1
             )
         assert made.read_at is not None
-        assert [row.number for row in waiting(db_session)] == [None]
-        said = [one.sentence for one in events(db_session, found.id)]
+        assert [row.number for row in list_waiting_applications(db_session)] == [None]
+        said = [one.sentence for one in list_events(db_session, found.id)]
         assert said.count("granskade kompletteringen") == 1
 
     def test_a_new_file_is_an_answer(self, db_session, make, ask, applicant_actor, attach):
         found = make()
         made = ask(found, points=[("files", "Bifoga intyget.")])
         attach(found, b"Intyg")
-        completions.answer(db_session, actor=applicant_actor, application_id=found.id)
+        completions.submit_completion(db_session, actor=applicant_actor, application_id=found.id)
         assert made.state is CompletionState.ANSWERED
         assert (
-            applying_queries.submission(db_session, found.id, 2).content["files"][0]["title"]
+            applying_queries.get_submission(db_session, found.id, 2).content["files"][0]["title"]
             == "Intyg"
         )
 
@@ -263,5 +269,5 @@ class TestAnswer:
             {"financier": "Medlefors folkhögskola", "form": "own", "ore": before - lowered},
         ]
         change(found, "budget", financing=financing)
-        completions.answer(db_session, actor=applicant_actor, application_id=found.id)
+        completions.submit_completion(db_session, actor=applicant_actor, application_id=found.id)
         assert found.applied_ore == lowered

@@ -7,7 +7,7 @@ import pytest
 from app.funding.applications import queries as application_queries
 from app.funding.applications.domain import ApplicationState, CompletionState
 from app.funding.applications.models import Submission
-from app.funding.applications.queries import open_request
+from app.funding.applications.queries import find_open_completion_request
 from app.funding.applying import queries
 from app.funding.applying.services import completions
 from app.kernel.core.actor import Role
@@ -31,7 +31,7 @@ class TestCompletion:
         form |= {"point_budget": "Ange lokaler.", "message": "Ring gärna."}
         answer = office.post(address, data=form)
         assert answer.headers["Location"].endswith(f"{page_of(found)}/komplettering/1")
-        made = open_request(db_session, found.id)
+        made = find_open_completion_request(db_session, found.id)
         assert [(p.key, p.text) for p in made.points] == [
             ("target_group", "Fyll i ”Antal män”."),
             ("budget", "Ange lokaler."),
@@ -108,10 +108,10 @@ class TestCompletion:
         assert page.words.count("Inte ändrad ännu") == 1
         asked = applicant.post(f"{address}/svara", data=page.form(f"{address}/svara"))
         assert "Kansliet bad också om en ändring under Budget." in asked.words
-        assert open_request(db_session, found.id) is not None
+        assert find_open_completion_request(db_session, found.id) is not None
         answer = applicant.post(f"{address}/svara", data=asked.form())
         assert answer.headers["Location"].endswith(page_of(found))
-        assert open_request(db_session, found.id) is None
+        assert find_open_completion_request(db_session, found.id) is None
         assert "kompletterade ansökan, version 2" in applicant.get(page_of(found)).words
         words = office.get(address).words
         assert "Kompletteringen kom" in words
@@ -130,9 +130,11 @@ class TestCompletion:
         assert "Ändrad" in applicant.get(address).words
         other = applicant.post(f"{page_of(found)}/del/need", data={"need": "Annat."})
         assert other.status_code in {403, 409, 422}
-        assert application_queries.answers(db_session, found.id)["need"] == full_answers()["need"]
+        assert (
+            application_queries.get_answers(db_session, found.id)["need"] == full_answers()["need"]
+        )
         applicant.post(f"{address}/svara", data={"anyway": "ja"})
-        sent = queries.submission(db_session, found.id, 2).content["sections"]
+        sent = queries.get_submission(db_session, found.id, 2).content["sections"]
         assert sent["target_group"]["men"] == 77
 
     def test_a_change_that_the_sender_has_not_seen_is_not_sent(
@@ -149,9 +151,9 @@ class TestCompletion:
         refused = applicant.post(answer, data=question.form())
 
         assert refused.status_code == 422
-        assert open_request(db_session, found.id) is not None
+        assert find_open_completion_request(db_session, found.id) is not None
         applicant.post(answer, data=refused.form(answer) | {"anyway": "ja"})
-        sent = queries.submission(db_session, found.id, 2).content["sections"]
+        sent = queries.get_submission(db_session, found.id, 2).content["sections"]
         assert sent["target_group"]["men"] == 95
 
     def test_saving_and_going_on_leads_through_what_was_asked_and_back(self, applicant, make, ask):
@@ -183,7 +185,7 @@ class TestCompletion:
         found = make()
         ask(found)
         change(found, men=77)
-        completions.answer(
+        completions.submit_completion(
             db_session, actor=world.actor(fatima, Role.APPLICANT), application_id=found.id
         )
         assert "Granska kompletteringen" in office.get(page_of(found)).words
@@ -201,7 +203,7 @@ class TestCompletion:
 
     def test_a_difference_of_files_alone_says_so(self, office, db_session, make):
         found = make()
-        first = queries.submission(db_session, found.id, 1)
+        first = queries.get_submission(db_session, found.id, 1)
         db_session.add(
             Submission(
                 application_id=found.id,

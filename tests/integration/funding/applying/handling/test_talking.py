@@ -123,7 +123,7 @@ def test_a_draft_is_asked_about_before_it_has_a_case(
     db_session.refresh(found)
     assert found.reopened_until == LATER
 
-    submissions.submit(db_session, actor=applicant_actor, application_id=found.id)
+    submissions.submit_application(db_session, actor=applicant_actor, application_id=found.id)
     contents = [one[1] for one in texts(db_session, found)]
     assert contents == ["Fråga från den sökande", "Svar på den sökandes fråga"]
 
@@ -133,7 +133,7 @@ def test_others_neither_read_nor_ask(new_client, sign_in, db_session, make, worl
     stranger = new_client()
     sign_in(stranger, world.chair)
     assert stranger.get(f"{page_of(found)}/fragor").status_code in {403, 404}
-    assert questions.last_day(db_session, found) is None
+    assert questions.find_current_deadline(db_session, found) is None
 
 
 def test_the_office_answers_and_does_not_ask(browser, make):
@@ -143,9 +143,11 @@ def test_the_office_answers_and_does_not_ask(browser, make):
 
 def test_what_cannot_be_answered_is_refused(db_session, make, applicant_actor, world):
     found = make(S.DRAFT, call_id=open_call(db_session).id, answers=full_answers())
-    asked = questions.ask(db_session, actor=applicant_actor, application_id=found.id, text="När?")
+    asked = questions.ask_question(
+        db_session, actor=applicant_actor, application_id=found.id, text="När?"
+    )
     answer = partial(
-        questions.answer,
+        questions.answer_question,
         db_session,
         actor=world.actor(world.director, Role.DIRECTOR),
         application_id=found.id,
@@ -160,7 +162,7 @@ def test_what_cannot_be_answered_is_refused(db_session, make, applicant_actor, w
 
     assert refusal(text=" ") == "question.empty"
     assert refusal(given_until=date(2017, 2, 14)) == "question.day_over"
-    submissions.submit(db_session, actor=applicant_actor, application_id=found.id)
+    submissions.submit_application(db_session, actor=applicant_actor, application_id=found.id)
     assert [one[1] for one in texts(db_session, found)] == ["Fråga från den sökande"]
     assert refusal(given_until=LATER) == "question.nothing_to_extend"
     answer()

@@ -9,8 +9,8 @@ import pytest
 from app.association.register import queries as register
 from app.association.register.domain import CaseState, RecordDirection
 from app.funding.applications.domain import ApplicationOutcome, ApplicationState, CompletionState
-from app.funding.casework.queries.tasks import waiting, waiting_of
-from app.funding.casework.queries.workspace import events, handled
+from app.funding.casework.queries.tasks import list_own_open_completions, list_waiting_applications
+from app.funding.casework.queries.workspace import list_events, load_handling_progress
 from app.funding.casework.services import intake
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, NotFound
@@ -25,7 +25,7 @@ class TestRegister:
         self, db_session, make, office_actor
     ):
         found = make()
-        intake.register(db_session, actor=office_actor, application_id=found.id)
+        intake.register_application(db_session, actor=office_actor, application_id=found.id)
 
         assert found.state is S.REGISTERED
         assert found.case.responsible_id == office_actor.person_id
@@ -34,20 +34,20 @@ class TestRegister:
     def test_the_one_who_is_responsible_already_stays(self, db_session, make, office_actor, world):
         found = make()
         found.case.responsible_id = world.director.person_id
-        intake.register(db_session, actor=office_actor, application_id=found.id)
+        intake.register_application(db_session, actor=office_actor, application_id=found.id)
         assert found.case.responsible_id == world.director.person_id
 
     def test_it_waits_for_the_completion(self, db_session, make, office_actor, ask):
         found = make()
         ask(found)
         with pytest.raises(DomainError) as refusal:
-            intake.register(db_session, actor=office_actor, application_id=found.id)
+            intake.register_application(db_session, actor=office_actor, application_id=found.id)
         assert refusal.value.details["reasons"] == ["application.completion_open"]
         assert found.state is S.SUBMITTED
 
     def test_an_unknown_one_is_not_found(self, db_session, office_actor):
         with pytest.raises(NotFound):
-            intake.register(db_session, actor=office_actor, application_id=99)
+            intake.register_application(db_session, actor=office_actor, application_id=99)
 
 
 class TestDismiss:
@@ -55,7 +55,7 @@ class TestDismiss:
         self, db_session, make, office_actor, outbox
     ):
         found = make(S.REGISTERED, reserved=True)
-        intake.dismiss(
+        intake.dismiss_application(
             db_session, actor=office_actor, application_id=found.id, reason=" Dubblett. "
         )
 
@@ -71,24 +71,32 @@ class TestDismiss:
     def test_a_request_that_waited_is_taken_back(self, db_session, make, office_actor, ask):
         found = make()
         made = ask(found)
-        intake.dismiss(db_session, actor=office_actor, application_id=found.id, reason="Dubblett.")
+        intake.dismiss_application(
+            db_session, actor=office_actor, application_id=found.id, reason="Dubblett."
+        )
         assert made.state is CompletionState.WITHDRAWN
 
     def test_a_case_that_is_closed_already_is_left_alone(self, db_session, make, office_actor):
         found = make()
         found.case.state = CaseState.CLOSED
-        intake.dismiss(db_session, actor=office_actor, application_id=found.id, reason="Dubblett.")
+        intake.dismiss_application(
+            db_session, actor=office_actor, application_id=found.id, reason="Dubblett."
+        )
         assert found.case.state is CaseState.CLOSED
 
     def test_there_is_a_reason(self, db_session, make, office_actor):
         with pytest.raises(DomainError) as refusal:
-            intake.dismiss(db_session, actor=office_actor, application_id=make().id, reason=" ")
+            intake.dismiss_application(
+                db_session, actor=office_actor, application_id=make().id, reason=" "
+            )
         assert (code(refusal), refusal.value.field) == ("application.reason_missing", "reason")
 
     def test_what_lies_before_the_board_is_not_dismissed(self, db_session, make, office_actor):
         found = make(S.ON_AGENDA)
         with pytest.raises(DomainError) as refusal:
-            intake.dismiss(db_session, actor=office_actor, application_id=found.id, reason="Nej.")
+            intake.dismiss_application(
+                db_session, actor=office_actor, application_id=found.id, reason="Nej."
+            )
         assert code(refusal) == "transition.not_allowed"
 
 
@@ -102,7 +110,7 @@ class TestReserve:
                 db_session, actor=office_actor, application_id=found.id, reserved=reserved
             )
             assert found.reserved is reserved
-        said = [one.sentence for one in events(db_session, found.id)]
+        said = [one.sentence for one in list_events(db_session, found.id)]
         assert len([one for one in said if "i ramen" in one]) == 2
 
     @pytest.mark.parametrize("state", [S.DECIDED, S.CLOSED, S.DISMISSED, S.WITHDRAWN])
@@ -125,7 +133,7 @@ class TestOverrideParties:
             db_session, actor=office_actor, application_id=found.id, reason="Förstudie. "
         )
         assert found.parties_override == "Förstudie."
-        assert "godtog" in events(db_session, found.id)[0].sentence
+        assert "godtog" in list_events(db_session, found.id)[0].sentence
 
     def test_rule_f5_there_is_a_reason(self, db_session, make, office_actor):
         with pytest.raises(DomainError) as refusal:
@@ -148,29 +156,36 @@ class TestQuestions:
         registered, found, day = make(S.REGISTERED), make(), date(2017, 2, 15)
         assert [
             (row.application_id, row.state, clock.local_date(row.submitted_at), row.number)
-            for row in waiting(db_session)
+            for row in list_waiting_applications(db_session)
         ] == [(registered.id, S.REGISTERED, day, None), (found.id, S.SUBMITTED, day, None)]
 
     def test_the_requests_of_one_s_own_applications(self, db_session, make, ask, fatima, world):
         found = make()
         ask(found)
-        mine = waiting_of(db_session, fatima.person_id)
+        mine = list_own_open_completions(db_session, fatima.person_id)
         assert [(row.application_id, row.due_on) for row in mine] == [(found.id, DUE)]
-        assert waiting_of(db_session, world.director.person_id) == []
+        assert list_own_open_completions(db_session, world.director.person_id) == []
 
     def test_how_far_the_handling_has_come(self, db_session, make, office_actor):
-        assert handled(db_session, make(S.DRAFT)).taken == {}
-        decided = handled(db_session, make(S.DECIDED, outcome=ApplicationOutcome.REJECTED))
+        assert load_handling_progress(db_session, make(S.DRAFT)).taken == {}
+        decided = load_handling_progress(
+            db_session, make(S.DECIDED, outcome=ApplicationOutcome.REJECTED)
+        )
         assert decided.board_on is None
         assert (decided.proposal_made, decided.letter_sent) == (False, False)
         found = make()
-        intake.register(db_session, actor=office_actor, application_id=found.id)
-        assert list(handled(db_session, found).taken.values()) == [date(2017, 2, 15)] * 2
+        intake.register_application(db_session, actor=office_actor, application_id=found.id)
+        assert (
+            list(load_handling_progress(db_session, found).taken.values())
+            == [date(2017, 2, 15)] * 2
+        )
 
     def test_events_of_other_applications_are_not_mixed_in(
         self, db_session, make, ask, office_actor
     ):
         other, found = make(), make()
         ask(other)
-        intake.register(db_session, actor=office_actor, application_id=found.id)
-        assert [one.sentence for one in events(db_session, found.id)] == ["registrerade ansökan"]
+        intake.register_application(db_session, actor=office_actor, application_id=found.id)
+        assert [one.sentence for one in list_events(db_session, found.id)] == [
+            "registrerade ansökan"
+        ]

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.funding.applications.domain import ApplicationState
-from app.funding.applications.queries import open_request
+from app.funding.applications.queries import find_open_completion_request
 from app.funding.applying.services import completions
 from app.kernel.core.actor import Role
 from app.kernel.core.hooks import sort_tasks, tasks
@@ -46,7 +46,7 @@ class TestWhoMay:
             answer = browser.post(f"{page_of(found)}/{act}", data={"reason": "Nej."})
             assert answer.status_code in {403, 404}, act
         assert found.state is S.SUBMITTED
-        assert open_request(db_session, found.id) is not None
+        assert find_open_completion_request(db_session, found.id) is not None
 
     def test_only_the_applicant_answers(self, as_user, db_session, world, make, ask, change):
         found = make()
@@ -55,7 +55,7 @@ class TestWhoMay:
         for who in (world.administrator, world.director, world.chair, world.auditor):
             answer = as_user(who).post(f"{page_of(found)}/komplettering/1/svara")
             assert answer.status_code in {403, 404}, who.email
-        assert open_request(db_session, found.id) is not None
+        assert find_open_completion_request(db_session, found.id) is not None
 
     def test_another_applicant_finds_nothing(self, as_user, db_session, make, ask):
         found = make()
@@ -107,7 +107,7 @@ class TestTasks:
         found = make(S.REGISTERED)
         ask(found)
         change(found, men=77)
-        completions.answer(
+        completions.submit_completion(
             db_session, actor=world.actor(fatima, Role.APPLICANT), application_id=found.id
         )
         with app.test_request_context():

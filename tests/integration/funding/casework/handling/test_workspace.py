@@ -65,7 +65,7 @@ class TestWorkspace:
         ask(found, points=[("need", "Beskriv behovet.")])
         change(found, "need", need="Halvskrivet om behovet.")
         assert "Halvskrivet" not in office.get(page_of(found)).words
-        completions.answer(
+        completions.submit_completion(
             db_session, actor=world.actor(fatima, Role.APPLICANT), application_id=found.id
         )
         assert "Halvskrivet" in office.get(page_of(found)).words

@@ -71,7 +71,7 @@ def add_missing_objects(session):
             per_capsulam.send_question(session, **at, nobody_recused=True)
     draft_id = session.scalar(text("SELECT id FROM application WHERE state = 'draft'"))
     drafts.add_file(session, actor=owner, application_id=draft_id, **file)
-    questions.ask(session, actor=owner, application_id=draft_id, text="Får vi söka?")
+    questions.ask_question(session, actor=owner, application_id=draft_id, text="Får vi söka?")
     colleague = Colleague("Kim", "Holm", "kim@example.org", WriterPart.WRITE)
     invitations.invite(session, actor=owner, application_id=draft_id, colleague=colleague)
     moving.add(session, actor=director, readings=[])
