@@ -20,13 +20,13 @@ def _in(*ahead: int, **more: Any) -> Callable[[Session], Values]:
 def _members(ahead: int) -> Callable[[Session], Values]:
     def values(session: Session) -> Values:
         year = clock.today().year + ahead
-        return [{"year": year, "member_id": queries.members(session, year)[-1].id}]
+        return [{"year": year, "member_id": queries.list_members(session, year)[-1].id}]
 
     return values
 
 
 def _letters(session: Session) -> Values:
-    found = queries.contribution_year(session, clock.today().year)
+    found = queries.find_contribution_year(session, clock.today().year)
     return [
         {"year": found.year, "member_id": one.member_id, "entry_id": entry.id}
         for one in (found.contributions[:1] if found else ())

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import date
 
-from app.finance.books.domain.lines import BookLine, StatementSection, all_lines, member_line
+from app.finance.books.domain.lines import BookLine, StatementSection, all_lines, build_member_line
 from app.finance.books.domain.outcome import AccountPost, BookOutcome, find_purpose
 from app.finance.statements.domain import accounts, balance_requirement, notes, operations
 from app.funding.figures.domain.exhibits import Chart, Table, Unit
@@ -17,7 +17,7 @@ NAMES = {1: "Växthuset", 2: "Samkraft"}
 MEMBERS = ("Region Norrbotten", "Luleå kommun", "Piteå kommun", "Bodens kommun", "Älvsbyns kommun")
 LINES = all_lines(
     [
-        *(member_line(number, name) for number, name in enumerate(MEMBERS, 1)),
+        *(build_member_line(number, name) for number, name in enumerate(MEMBERS, 1)),
         BookLine("own-vat", "Momsfordran förra året", StatementSection.RECEIVABLES),
         BookLine("own-salaries", "Upplupna löner", StatementSection.LIABILITIES),
         BookLine("own-10", "Arena Ungdom", StatementSection.COST, 10),
@@ -57,15 +57,19 @@ def on_initiative(number, kronor) -> AccountPost:
 def tables(now, before=None, *, budget=None, forecast=None, years=()) -> list[Table]:
     books = accounts.Books(now, before, LINES)
     numbered = notes.build_notes(books)
-    statements = (accounts.income_statement, accounts.balance_sheet, accounts.cash_flow)
+    statements = (
+        accounts.build_income_statement,
+        accounts.build_balance_sheet,
+        accounts.build_cash_flow,
+    )
     parts = [
-        *([operations.overview(years)] if years else []),
-        operations.operating(books, budget, forecast),
-        accounts.investments(books),
+        *([operations.build_overview_table(years)] if years else []),
+        operations.build_operating_table(books, budget, forecast),
+        accounts.build_investments(books),
         *(notes.add_references(build(books), numbered) for build in statements),
         *numbered,
         balance_requirement.build_table(books),
-        operations.costs(books, budget, forecast),
+        operations.build_costs_chart(books, budget, forecast),
     ]
     return [
         one.table if isinstance(one, Chart) else one for one in parts if not isinstance(one, str)

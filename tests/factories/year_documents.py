@@ -45,12 +45,14 @@ def book(
 ) -> None:
     """Read in a year's books and use them."""
     actor = office(world)
-    made = books.add(session, actor=actor, brought=books.read("bok.se", sie(year, **amounts)))
+    made = books.add_book(
+        session, actor=actor, upload=books.parse_upload("bok.se", sie(year, **amounts))
+    )
     period = books.Period(date(year, month, day), AccountChart.BAS, made.dimension)
-    books.confirm(session, actor=actor, book=made, version=made.version_id, period=period)
-    places = book_queries.suggestions(session, made)
-    books.place(session, actor=actor, book=made, version=made.version_id, places=places)
-    books.use(session, actor=actor, book=made, version=made.version_id)
+    books.confirm_period(session, actor=actor, book=made, version=made.version_id, period=period)
+    places = book_queries.suggest_placements(session, made)
+    books.place_accounts(session, actor=actor, book=made, version=made.version_id, places=places)
+    books.use_book(session, actor=actor, book=made, version=made.version_id)
 
 
 def write(session: Session, world: World, found: YearDocument, key: str, text: str) -> None:

@@ -23,7 +23,7 @@ from pathlib import Path
 import pytest
 
 from app import create_app
-from app.finance.books.queries import outcome
+from app.finance.books.queries import find_outcome
 from app.finance.statements import queries as statements
 from app.funding.ledger.domain import Measure
 from app.kernel.core import clock
@@ -58,8 +58,8 @@ def test_rows_that_met_by_name_point_at_one_activity(tmp_path):
         years = {year: read_thousands(app, str(year)) for year in (2016, 2026, 2027)}
         before_cut = read_thousands(app, "2027", "--as-of", "2027-01-31")
         with app.app_context(), db.new_session(read_only=True) as session:
-            staff = outcome(session, 2016).lines["staff"]
-            faults = statements.closing(session, 2024).faults
+            staff = find_outcome(session, 2016).lines["staff"]
+            faults = statements.build_closing_statements(session, 2024).faults
     app.extensions["engine"].dispose()
 
     # budget, granted, returned, paid for, paid in, used, booked, forecast

@@ -128,8 +128,8 @@ def assert_payments_and_reports_are_kept(session: Session, unpacked: Path) -> No
 
 def assert_comparison_figures_are_kept(session: Session) -> None:
     """The year before the first file was over when that was made, so it is still shown."""
-    first_year, _ = books.first_years(session)
-    assert books.outcome(session, first_year - 1).compared
+    first_year, _ = books.find_first_years(session)
+    assert books.find_outcome(session, first_year - 1).compared
 
 
 def assert_paragraphs_have_their_records(session: Session) -> None:

@@ -73,15 +73,15 @@ def adopt_budget(session: Session, actor: Actor, year: int, found: list[Initiati
     """Create and adopt a year's budget that funds the given initiatives."""
 
     def version() -> int:
-        row = budgets.budget_year(session, year)
+        row = budgets.find_budget_year(session, year)
         return row.version_id if row else 0
 
-    row = services.begin(session, actor=actor, year=year)
+    row = services.create_draft(session, actor=actor, year=year)
     amounts = {BudgetItem.of(build_initiative_activity(one)): (_GRANT * 100, 0, 0) for one in found}
     amounts[BudgetItem("state")] = (_FEES * 100, 0, 0)
-    services.write(session, actor=actor, row=row, version=version(), amounts=amounts)
+    services.save_draft(session, actor=actor, row=row, version=version(), amounts=amounts)
     day = date(year - 1, 11, 25)
-    adopting.enter_decision(
+    adopting.record_external_adoption(
         session, actor=actor, row=row, version=version(), day=day, reference="§ 39"
     )
 

@@ -15,7 +15,7 @@ from app.devtools.demo import at, earlier_years
 from app.devtools.seed_files import read
 from app.finance.books import queries, services
 from app.finance.books.domain import AccountChart
-from app.finance.books.domain.outcome import Belonging
+from app.finance.books.domain.outcome import LinePlacement
 from app.funding.payments import queries as payments
 from app.kernel.core.actor import Actor
 from app.kernel.core.money import to_kronor, to_ore
@@ -110,17 +110,17 @@ def _records(index: int, year: _Year, codes: dict[str, int]) -> Iterator[str]:
 
 def read_in(session: Session, actor: Actor, ends_on: date, content: bytes) -> None:
     """Import a SIE file through every step until its figures are in use."""
-    brought = services.read(f"Bokföring {ends_on:%Y-%m}.se", content)
-    book = services.add(session, actor=actor, brought=brought)
+    brought = services.parse_upload(f"Bokföring {ends_on:%Y-%m}.se", content)
+    book = services.add_book(session, actor=actor, upload=brought)
     period = services.Period(
         ends_on, AccountChart.BAS, book.dimension, previous_year_confirmed=ends_on.month > 3
     )
-    services.confirm(session, actor=actor, book=book, version=book.version_id, period=period)
-    places = queries.suggestions(session, book)
+    services.confirm_period(session, actor=actor, book=book, version=book.version_id, period=period)
+    places = queries.suggest_placements(session, book)
     if _OWN_LINE in places:
-        places[_OWN_LINE] = Belonging(services.NEW_LINE)
-    services.place(session, actor=actor, book=book, version=book.version_id, places=places)
-    services.use(session, actor=actor, book=book, version=book.version_id)
+        places[_OWN_LINE] = LinePlacement(services.NEW_LINE)
+    services.place_accounts(session, actor=actor, book=book, version=book.version_id, places=places)
+    services.use_book(session, actor=actor, book=book, version=book.version_id)
 
 
 def _type_key_figures(session: Session, actor: Actor) -> None:
@@ -128,5 +128,5 @@ def _type_key_figures(session: Session, actor: Actor) -> None:
     with at(date(earlier_years.YEARS[-1] + 1, 2, 10)):
         for year in (*typed, *earlier_years.YEARS):
             ore = [100 * kronor for kronor in typed.get(year, ())]
-            figures = dict(zip(services.TYPED_WORDS, ore, strict=False)) | {"staff": 0}
-            services.type_year(session, actor=actor, year=year, version=0, figures=figures)
+            figures = dict(zip(services.KEY_FIGURE_LABELS, ore, strict=False)) | {"staff": 0}
+            services.save_key_figures(session, actor=actor, year=year, version=0, figures=figures)

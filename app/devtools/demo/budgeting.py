@@ -12,8 +12,8 @@ from app.finance.books.domain.lines import INDIVIDUAL, STATE
 from app.finance.budget import queries, services
 from app.finance.budget.domain import plan as rules
 from app.finance.budget.domain.consulting import Answer, Stance
-from app.finance.budget.domain.plan import YEARS, Amounts, BudgetItem
-from app.finance.budget.domain.sharing import Basis, Request, read_key
+from app.finance.budget.domain.plan import YEAR_OFFSETS, Amounts, BudgetItem
+from app.finance.budget.domain.sharing import Basis, Request, parse_key
 from app.finance.budget.models import Budget
 from app.finance.budget.services import adopting, consulting, contributing
 from app.finance.ledger import queries as ledger_queries
@@ -43,7 +43,8 @@ def keep_budgets(session: Session, actor: Actor, today: date) -> None:
     with at(today - timedelta(days=16)):
         following = _Desk(session, actor, today.year + 1, today.year)
         following.draft(
-            ledger_queries.committed_by_item(session, following.year), _WRITTEN["later"]["comment"]
+            ledger_queries.map_committed_by_item(session, following.year),
+            _WRITTEN["later"]["comment"],
         )
         following.consult()
 
@@ -56,7 +57,7 @@ def _granted_then(session: Session, year: int) -> Amounts:
     first = earlier_years.YEARS.index(year)
     return {
         BudgetItem.of(build_initiative_activity(known[one["name"]])): tuple(
-            100 * kronor for kronor in [*one["granted"][first:], 0, 0][: len(YEARS)]
+            100 * kronor for kronor in [*one["granted"][first:], 0, 0][: len(YEAR_OFFSETS)]
         )
         for one in earlier_years.WRITTEN["initiatives"]
     }
@@ -82,34 +83,36 @@ class _Desk:
 
     @property
     def of_budget(self) -> dict[str, Any]:
-        found = db.or_404(queries.budget_year(self.session, self.year))
+        found = db.or_404(queries.find_budget_year(self.session, self.year))
         return {"actor": self.actor, "version": found.version_id}
 
     @property
     def of_contributions(self) -> dict[str, Any]:
-        found = queries.contribution_year(self.session, self.year)
+        found = queries.find_contribution_year(self.session, self.year)
         return {"actor": self.actor, "year": self.year, "version": found.version_id if found else 0}
 
     def draft(self, granted: Amounts, comment: str = "") -> Budget:
         session, basis = self.session, Basis.PER_CENT
-        members = {one.name: one.id for one in queries.members(session, self.year)}
-        keys = {members[name]: read_key(key, basis) for name, key in _WRITTEN["keys"].items()}
+        members = {one.name: one.id for one in queries.list_members(session, self.year)}
+        keys = {members[name]: parse_key(key, basis) for name, key in _WRITTEN["keys"].items()}
         ore = 100 * self.written["contributions"]
-        contributing.share_out(session, ore=ore, basis=basis, keys=keys, **self.of_contributions)
-        row = services.begin(session, actor=self.actor, year=self.year)
+        contributing.split_contributions(
+            session, ore=ore, basis=basis, keys=keys, **self.of_contributions
+        )
+        row = services.create_draft(session, actor=self.actor, year=self.year)
         own: Amounts = {
-            BudgetItem(line, name): tuple(100 * kronor for _ in YEARS)
+            BudgetItem(line, name): tuple(100 * kronor for _ in YEAR_OFFSETS)
             for line, name, kronor in self.written["rows"]
         }
-        paid = {one.line: one.decided for one in queries.contributions(session, self.year)}
-        amounts = rules.with_contributions(rules.with_granted(self.opened(own), granted), paid)
+        paid = {one.line: one.decided for one in queries.list_shares_for_year(session, self.year)}
+        amounts = rules.apply_contributions(rules.apply_grants(self.opened(own), granted), paid)
         written = {"amounts": amounts, "comment": comment, "reserved": _WRITTEN["reserved"]}
-        services.write(session, row=row, **written, **self.of_budget)
+        services.save_draft(session, row=row, **written, **self.of_budget)
         return row
 
     def opened(self, own: Amounts) -> Amounts:
         """From next year, move part of the teams' money to what can be applied for."""
-        freed = [_FREED * (self.year + at > self.present) for at in YEARS]
+        freed = [_FREED * (self.year + at > self.present) for at in YEAR_OFFSETS]
         return dict(own) | {
             item: tuple(ore + sign * more for ore, more in zip(own[item], freed, strict=True))
             for item, sign in ((_TEAMS, -1), (BudgetItem(INDIVIDUAL), 1))
@@ -117,14 +120,14 @@ class _Desk:
         }
 
     def adopt(self, row: Budget, day: date, reference: str) -> None:
-        adopting.enter_decision(
+        adopting.record_external_adoption(
             self.session, row=row, day=day, reference=reference, **self.of_budget
         )
 
     def hear_from_the_state(self) -> None:
-        for one in queries.contributions(self.session, self.year):
+        for one in queries.list_shares_for_year(self.session, self.year):
             if one.line == STATE and (kronor := self.written.get("from_the_state")):
-                contributing.decide(
+                contributing.record_member_decision(
                     self.session,
                     member_id=one.member_id,
                     decided=100 * kronor,
@@ -133,15 +136,17 @@ class _Desk:
                 )
 
     def request(self) -> None:
-        every = queries.contributions(self.session, self.year)
-        asked = {one.member_id: (one.part(2), _address(one.name)) for one in every}
+        every = queries.list_shares_for_year(self.session, self.year)
+        asked = {one.member_id: (one.next_instalment(2), _address(one.name)) for one in every}
         asking = Request(asked, clock.today() + timedelta(days=30), "Bankgiro", _WRITTEN["giro"])
-        contributing.request(self.session, asking=asking, **self.of_contributions)
+        contributing.request_contributions(
+            self.session, payment_request=asking, **self.of_contributions
+        )
 
     def receive(self, *, but: str = "") -> None:
-        for one in queries.contributions(self.session, self.year):
+        for one in queries.list_shares_for_year(self.session, self.year):
             if one.name != but:
-                contributing.receive(
+                contributing.record_payment(
                     self.session,
                     member_id=one.member_id,
                     ore=(one.requested or one.decided) - one.received,
@@ -151,18 +156,18 @@ class _Desk:
 
     def consult(self) -> None:
         session = self.session
-        found = consulting.send_out(
+        found = consulting.send_proposal(
             session,
             actor=self.actor,
             year=self.year,
             due_on=clock.today() + timedelta(days=28),
             message="",
-            emails={one.id: _address(one.name) for one in queries.members(session, self.year)},
+            emails={one.id: _address(one.name) for one in queries.list_members(session, self.year)},
         )
         views = {one.member.name: one for one in found.views}
         for member, stance, who, text in _WRITTEN["consultation"]["views"]:
             said = Answer(Stance(stance), text, who, clock.today())
-            consulting.answer(session, actor=None, view=views[member], version=0, said=said)
+            consulting.save_answer(session, actor=None, view=views[member], version=0, answer=said)
 
 
 def _go_on(desk: _Desk, today: date) -> None:
@@ -177,15 +182,17 @@ def _go_on(desk: _Desk, today: date) -> None:
     if (day := date(desk.year, 6, 12)) < today:
         with at(day):
             session = desk.session
-            row = services.begin(session, actor=desk.actor, year=desk.year)
-            amounts = dict(queries.plan_of(session, row).amounts)
+            row = services.create_draft(session, actor=desk.actor, year=desk.year)
+            amounts = dict(queries.load_plan(session, row).amounts)
             first, *planned = amounts[BudgetItem(INDIVIDUAL)]
             amounts[BudgetItem(INDIVIDUAL)] = (first + _RAISED, *planned)
             granted = {
                 item: (ore, 0, 0)
-                for item, (ore, *_) in ledger_queries.committed_by_item(session, desk.year).items()
+                for item, (ore, *_) in ledger_queries.map_committed_by_item(
+                    session, desk.year
+                ).items()
             }
-            amounts, comment = rules.with_granted(amounts, granted), desk.written["revised"]
+            amounts, comment = rules.apply_grants(amounts, granted), desk.written["revised"]
             written = {"amounts": amounts, "comment": comment, "reserved": row.reserved}
-            services.write(session, row=row, **written, **desk.of_budget)
+            services.save_draft(session, row=row, **written, **desk.of_budget)
             desk.adopt(row, day, "§ 21")

@@ -23,7 +23,7 @@ _YEARS_OF_LATE_BILLS = 2
 
 
 @db.prepared
-def _select_stored() -> db.Statement:
+def _select_stored_activities() -> db.Statement:
     stored, join = StoredActivity, ActivityJoin
     statement = (
         select(stored.id, stored.name, stored.direction, join.year, join.target_id)
@@ -39,7 +39,7 @@ def read_activities(session: Session) -> Activities:
     def load() -> Activities:
         by_id: dict[int, Activity] = {}
         joins: dict[int, dict[int, int | None]] = {}
-        for row in db.fetch_rows(session, _select_stored()):
+        for row in db.fetch_rows(session, _select_stored_activities()):
             is_granted = row.first_application_id is not None
             by_id[row.id] = (
                 to_activity(row)
@@ -62,7 +62,7 @@ def list_projects(session: Session) -> list[Activity]:
 
 
 @db.prepared
-def _select_with_costs(*, year: int) -> db.Statement:
+def _select_initiatives_with_possible_costs(*, year: int) -> db.Statement:
     return (
         select(Initiative)
         .where(extract("year", Initiative.starts_on) <= year)
@@ -71,9 +71,9 @@ def _select_with_costs(*, year: int) -> db.Statement:
     )
 
 
-def list_granted(session: Session, year: int) -> list[Activity]:
+def list_granted_activities(session: Session, year: int) -> list[Activity]:
     """Return the granted initiatives that can have costs in a year or the one before, by name."""
-    initiatives = db.execute(session, _select_with_costs(year=year)).scalars()
+    initiatives = db.execute(session, _select_initiatives_with_possible_costs(year=year)).scalars()
     signed = [
         replace(build_initiative_activity(initiative), case_number=initiative.case.number)
         for initiative in initiatives

@@ -5,7 +5,7 @@ from sqlalchemy.orm import Session
 
 from app.finance.activities import queries
 from app.finance.activities.models import ActivityJoin, StoredActivity
-from app.finance.books.domain.lines import as_read
+from app.finance.books.domain.lines import normalize_name
 from app.funding.applications.domain import InitiativeDirection
 from app.funding.ledger.domain.activities import Activity
 from app.kernel.database import counters
@@ -20,18 +20,18 @@ def store_activity(session: Session, activity: Activity | None) -> int | None:
         return activity.project_id if activity else None
     counters.lock(session, "activities")
     if activity.is_funded:
-        known_id = session.scalar(
+        existing_id = session.scalar(
             select(StoredActivity.id).filter_by(application_id=activity.application_id)
         )
     else:
         namesakes = (
-            known.project_id
-            for known in queries.list_projects(session)
-            if as_read(known.name) == as_read(activity.name)
+            project.project_id
+            for project in queries.list_projects(session)
+            if normalize_name(project.name) == normalize_name(activity.name)
         )
-        known_id = next(namesakes, None)
-    if known_id:
-        return known_id
+        existing_id = next(namesakes, None)
+    if existing_id:
+        return existing_id
     row = StoredActivity(
         name=activity.name, direction=activity.direction, application_id=activity.application_id
     )
@@ -54,7 +54,9 @@ def set_direction(session: Session, activity: Activity | None, line: str | None)
         session.get_one(StoredActivity, activity.project_id).direction = InitiativeDirection(line)
 
 
-def join(session: Session, project_id: int, year: int, other: Activity | None) -> None:
+def join_project(
+    session: Session, project_id: int, year: int, other_activity: Activity | None
+) -> None:
     """Count an own project and another activity as one from a year on; None separates them.
 
     A project counts as the grant that it is joined with. Another project counts as this one.
@@ -62,14 +64,16 @@ def join(session: Session, project_id: int, year: int, other: Activity | None) -
     counters.lock(session, "activities")
     partner = queries.read_activities(session).find_partner(project_id, year)
     if partner and partner.project_id:
-        _set_target(session, partner.project_id, year, None)
-    if other and other.project_id:
-        _set_target(session, other.project_id, year, project_id)
-    is_granted = other is not None and other.is_funded
-    _set_target(session, project_id, year, store_activity(session, other) if is_granted else None)
+        _set_join_target(session, partner.project_id, year, None)
+    if other_activity and other_activity.project_id:
+        _set_join_target(session, other_activity.project_id, year, project_id)
+    is_granted = other_activity is not None and other_activity.is_funded
+    _set_join_target(
+        session, project_id, year, store_activity(session, other_activity) if is_granted else None
+    )
 
 
-def _set_target(session: Session, project_id: int, year: int, target_id: int | None) -> None:
+def _set_join_target(session: Session, project_id: int, year: int, target_id: int | None) -> None:
     row = session.scalar(select(ActivityJoin).filter_by(activity_id=project_id, year=year))
     row = row or ActivityJoin(activity_id=project_id, year=year)
     row.target_id = target_id

@@ -9,7 +9,7 @@ from flask.cli import AppGroup
 
 from app.documents.files.domain import MAX_UPLOAD_SIZE
 from app.finance.books import documents
-from app.finance.books.domain import CHART_WORDS, charts, checks, outcome
+from app.finance.books.domain import CHART_LABELS, charts, checks, outcome
 from app.finance.books.domain.lines import all_lines
 from app.finance.books.domain.parsed import Balances, ParsedFile
 from app.kernel.core.errors import DomainError, format_error
@@ -25,50 +25,50 @@ commands = AppGroup("books", help="Inspect bookkeeping files.")
 def read(file: IO[bytes], *, as_json: bool) -> None:
     """Parse and print a SIE file or a balance list. - is standard input."""
     try:
-        parsed = documents.read(file.read(MAX_UPLOAD_SIZE + 1))
+        parsed = documents.parse_books_file(file.read(MAX_UPLOAD_SIZE + 1))
     except DomainError as error:
         raise click.ClickException(format_error(error)) from error
     if as_json:
-        click.echo(json.dumps(_as_json(parsed), ensure_ascii=False, indent=2, default=str))
+        click.echo(json.dumps(_file_as_json(parsed), ensure_ascii=False, indent=2, default=str))
     else:
-        click.echo("\n".join(_as_text(parsed)))
+        click.echo("\n".join(_format_text_report(parsed)))
     for text in parsed.unread:
         click.echo(f"Varning. {unread.HEADING}: {text}", err=True)
 
 
-def _suggested(parsed: ParsedFile, accounts: Balances) -> dict[str, outcome.Belonging]:
+def _suggest_placements(parsed: ParsedFile, accounts: Balances) -> dict[str, outcome.LinePlacement]:
     """Map each account to the report line that is suggested for it."""
-    chart, lines = charts.chart_of(parsed), all_lines()
+    chart, lines = charts.detect_chart(parsed), all_lines()
     keys = accounts.opening | accounts.amounts
     return {
-        key: outcome.Belonging(charts.suggested_line(parsed, chart, key, lines)) for key in keys
+        key: outcome.LinePlacement(charts.suggest_line(parsed, chart, key, lines)) for key in keys
     }
 
 
-def _result(parsed: ParsedFile, year: Balances) -> int:
+def _compute_year_result(parsed: ParsedFile, year: Balances) -> int:
     """Return årets resultat without the booking that moves it to equity."""
-    places = _suggested(parsed, year)
+    placements = _suggest_placements(parsed, year)
     return -sum(
         ore
         for account, ore in year.amounts.items()
-        if account not in year.closing and places[account].line != "closing"
+        if account not in year.closing and placements[account].line != "closing"
     )
 
 
-def _amount(ore: int) -> str:
+def _format_amount(ore: int) -> str:
     return f"{to_kronor(ore):.2f}"
 
 
-def _as_json(parsed: ParsedFile) -> dict[str, Any]:
+def _file_as_json(parsed: ParsedFile) -> dict[str, Any]:
     return {
         "form": parsed.form,
         "program": parsed.program,
         "encoding": parsed.encoding,
         "company": parsed.company,
         "organisation_number": parsed.organisation_number,
-        "chart": charts.chart_of(parsed),
+        "chart": charts.detect_chart(parsed),
         "made_on": parsed.made_on,
-        "booked_to": checks.likely_end(parsed),
+        "booked_to": checks.estimate_end_date(parsed),
         "accounts": parsed.accounts,
         "dimensions": parsed.dimensions,
         "vouchers": parsed.vouchers,
@@ -78,13 +78,16 @@ def _as_json(parsed: ParsedFile) -> dict[str, Any]:
         "headings": parsed.headings,
         "unread": parsed.unread,
         "remarks": parsed.remarks,
-        "years": {index: _year_as_json(parsed, year) for index, year in _years(parsed)},
+        "years": {
+            index: _year_as_json(parsed, year) for index, year in _list_years_with_amounts(parsed)
+        },
     }
 
 
-def _years(parsed: ParsedFile) -> list[tuple[int, Balances]]:
+def _list_years_with_amounts(parsed: ParsedFile) -> list[tuple[int, Balances]]:
     return sorted(
-        ((index, one) for index, one in parsed.years.items() if one.amounts), reverse=True
+        ((index, balances) for index, balances in parsed.years.items() if balances.amounts),
+        reverse=True,
     )
 
 
@@ -93,40 +96,40 @@ def _year_as_json(parsed: ParsedFile, year: Balances) -> dict[str, Any]:
     return {
         "starts_on": year.starts_on,
         "ends_on": year.ends_on,
-        "state": checks.standing(year),
-        **dict(zip(("sum_ib", "sum_ub", "sum_res"), map(_amount, year.sums), strict=True)),
-        "result": _amount(_result(parsed, year)),
+        "state": checks.classify_balance(year),
+        **dict(zip(("sum_ib", "sum_ub", "sum_res"), map(_format_amount, year.sums), strict=True)),
+        "result": _format_amount(_compute_year_result(parsed, year)),
         "balances": [
             {
                 "account": account,
                 "name": parsed.names.get(account, ""),
-                "opening": _amount(year.opening.get(account, 0)),
-                "closing": _amount(amounts.get(account, 0)),
-                "suggested_line": place.line,
+                "opening": _format_amount(year.opening.get(account, 0)),
+                "closing": _format_amount(amounts.get(account, 0)),
+                "suggested_line": placement.line,
                 "objects": {
-                    key: _amount(parts[account])
+                    key: _format_amount(parts[account])
                     for key, parts in sorted(year.parts.items())
                     if account in parts
                 },
             }
-            for account, place in sorted(_suggested(parsed, year).items())
+            for account, placement in sorted(_suggest_placements(parsed, year).items())
             if amounts.get(account) is not None or year.opening.get(account)
         ],
         "objects": {key: parsed.names.get(key, "") for key in sorted(year.parts)},
     }
 
 
-def _as_text(parsed: ParsedFile) -> Iterator[str]:
+def _format_text_report(parsed: ParsedFile) -> Iterator[str]:
     """Yield the lines of a plain-text summary of the parsed file."""
     yield from (f"{term}: {value}" for term, value in parsed.facts() if value)
-    yield f"Kontoplan: {CHART_WORDS[charts.chart_of(parsed)]}"
+    yield f"Kontoplan: {CHART_LABELS[charts.detect_chart(parsed)]}"
     yield from parsed.remarks
-    for index, year in _years(parsed):
-        called = f"{year.starts_on}–{year.ends_on}" if year.ends_on else f"År {index}"
-        yield f"\n{called}: {checks.STANDING_WORDS[checks.standing(year)]}"
+    for index, year in _list_years_with_amounts(parsed):
+        period_label = f"{year.starts_on}–{year.ends_on}" if year.ends_on else f"År {index}"
+        yield f"\n{period_label}: {checks.YEAR_BALANCE_LABELS[checks.classify_balance(year)]}"
         for account, ore in sorted(year.amounts.items()):
-            yield f"  {parsed.called(account):<50.50}{_amount(ore):>16}"
+            yield f"  {parsed.format_label(account):<50.50}{_format_amount(ore):>16}"
             for key, parts in sorted(year.parts.items()):
                 if account in parts:
-                    yield f"    varav {parsed.called(key):<42.42}{_amount(parts[account]):>16}"
-        yield f"  Årets resultat: {format_kronor(_result(parsed, year))}"
+                    yield f"    varav {parsed.format_label(key):<42.42}{_format_amount(parts[account]):>16}"
+        yield f"  Årets resultat: {format_kronor(_compute_year_result(parsed, year))}"

@@ -13,19 +13,19 @@ from wtforms import BooleanField, Field, RadioField, SelectField
 from wtforms.fields.choices import SelectChoice  # type: ignore[attr-defined]  # stubs are older
 from wtforms.validators import Optional, ValidationError
 
-from app.finance.books.domain import CHART_WORDS, AccountChart, charts, checks
+from app.finance.books.domain import CHART_LABELS, AccountChart, charts, checks
 from app.finance.books.domain.lines import (
     NOTE_SECTIONS,
-    SECTION_WORDS,
+    SECTION_LABELS,
     BookLine,
     StatementSection,
-    as_read,
+    normalize_name,
 )
-from app.finance.books.domain.outcome import Belonging
+from app.finance.books.domain.outcome import LinePlacement
 from app.finance.books.domain.parsed import dimension_of
-from app.finance.books.domain.suggestions import name_project
+from app.finance.books.domain.suggestions import suggest_project_name
 from app.finance.books.models import Book
-from app.finance.books.services import NEW_LINE, TYPED_WORDS, Period
+from app.finance.books.services import KEY_FIGURE_LABELS, NEW_LINE, Period
 from app.funding.ledger.domain.activities import Activity, build_project_activity
 from app.kernel.http.forms import (
     DateField,
@@ -42,12 +42,12 @@ from app.kernel.http.widgets import mark_selected, render_option
 _ANY = [Optional()]
 
 
-def _not_negative(_form: Form, field: Field) -> None:
+def _validate_not_negative(_form: Form, field: Field) -> None:
     if field.data and field.data < 0:
         raise ValidationError("Skriv det utan minus.")
 
 
-_NOT_NEGATIVE = [Optional(), _not_negative]
+_NOT_NEGATIVE = [Optional(), _validate_not_negative]
 
 
 class FileForm(Form):
@@ -81,40 +81,44 @@ class PeriodForm(VersionForm):
     )
     chart = RadioField(
         "Kontoplan",
-        choices={one.value: word for one, word in CHART_WORDS.items()},
+        choices={account_chart.value: label for account_chart, label in CHART_LABELS.items()},
         description="Styr bara vilka rader Klubba föreslår.",
     )
     dimension = RadioField("Indelningen som visar insatserna")
 
     def __init__(self, book: Book) -> None:
         parsed = book.parsed
-        own_end = None if book.year_index else book.ends_on
+        saved_end = None if book.year_index else book.ends_on
         super().__init__(
             version=book.version_id,
             year_index=book.year_index,
-            ends_on=own_end or checks.propose_end(parsed),
+            ends_on=saved_end or checks.propose_end_date(parsed),
             previous_year_confirmed=(
-                book.previous_year_confirmed if own_end else checks.propose_previous_year(parsed)
+                book.previous_year_confirmed
+                if saved_end
+                else checks.is_previous_year_likely_complete(parsed)
             ),
             chart=book.chart.value,
             dimension=book.dimension,
         )
         self.book = book
-        ends = {index: one.ends_on for index, one in parsed.years.items() if one.ends_on}
-        if ends.keys() == {0, -1}:
+        end_dates = {
+            index: balances.ends_on for index, balances in parsed.years.items() if balances.ends_on
+        }
+        if end_dates.keys() == {0, -1}:
             self.year_index.choices = {
-                "0": str(ends[0].year),
-                "-1": f"Bara hela {ends[-1].year}, ur filens jämförelsetal",
+                "0": str(end_dates[0].year),
+                "-1": f"Bara hela {end_dates[-1].year}, ur filens jämförelsetal",
             }
         else:
             del self.year_index
         if -1 not in parsed.years:
             del self.previous_year_confirmed
-        elif -1 in ends:
-            label = f"Hela {ends[-1].year} var bokfört när filen skapades"
+        elif -1 in end_dates:
+            label = f"Hela {end_dates[-1].year} var bokfört när filen skapades"
             self.previous_year_confirmed.label.text = label
-        if len(used := parsed.used_dimensions()) > 1:
-            self.dimension.choices = used
+        if len(dimensions := parsed.used_dimensions()) > 1:
+            self.dimension.choices = dimensions
         else:
             del self.dimension
 
@@ -131,7 +135,7 @@ class PeriodForm(VersionForm):
 
 
 @dataclass(frozen=True, slots=True)
-class PlaceRow:
+class PlacementRow:
     """An account or an object with its amount and its fields."""
 
     key: str
@@ -162,8 +166,8 @@ class _PlacingSelect:
             html.append(
                 f'<optgroup label="{escape(group)}">{options}</optgroup>' if group else options
             )
-        named = sorted({"name": field.name, "id": field.id, **attributes}.items())
-        params = " ".join(f'{name}="{escape(text)}"' for name, text in named)
+        sorted_attributes = sorted({"name": field.name, "id": field.id, **attributes}.items())
+        params = " ".join(f'{name}="{escape(text)}"' for name, text in sorted_attributes)
         return Markup(f"<select {params}>{mark_selected(''.join(html), field.data)}</select>")  # noqa: S704 -- every part is escaped
 
 
@@ -174,37 +178,39 @@ class PlacingForm(InlineConflictForm):
     """
 
     everywhere = BooleanField("Gör samma ändringar i förbundets andra inlästa filer")
-    rows: list[PlaceRow]
+    rows: list[PlacementRow]
     activities: dict[str, Activity]  # by the value of their choice
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        places = {row.key: self._place(row) for row in self.rows if row.line.raw_data}
+        placements = {row.key: self._read_placement(row) for row in self.rows if row.line.raw_data}
         return {
             "version": self.expected_version,
-            "places": places,
+            "places": placements,
             "everywhere": self.everywhere.data,
         }
 
-    def _place(self, row: PlaceRow) -> Belonging:
-        chosen = (row.initiative and row.initiative.data) or ""
-        return Belonging(row.line.data or None, self.activities.get(chosen))
+    def _read_placement(self, row: PlacementRow) -> LinePlacement:
+        activity_value = (row.initiative and row.initiative.data) or ""
+        return LinePlacement(row.line.data or None, self.activities.get(activity_value))
 
 
-def _value_of(activity: Activity | None) -> str:
+def _activity_choice_value(activity: Activity | None) -> str:
     return str(activity.initiative_id or activity.key) if activity else ""
 
 
-def _find_new_project(name: str, place: Belonging, known_names: Collection[str]) -> Activity | None:
+def _find_new_project(
+    name: str, placement: LinePlacement, known_names: Collection[str]
+) -> Activity | None:
     """Return a new project to offer: the suggested one, or else one with an unused name."""
-    if place.activity and not (place.activity.is_funded or place.activity.project_id):
-        return place.activity
-    return None if as_read(name) in known_names else build_project_activity(name)
+    if placement.activity and not (placement.activity.is_funded or placement.activity.project_id):
+        return placement.activity
+    return None if normalize_name(name) in known_names else build_project_activity(name)
 
 
-def placing_form(
+def build_placing_form(
     book: Book,
-    places: Mapping[str, Belonging],
+    placements: Mapping[str, LinePlacement],
     lines: Mapping[str, BookLine],
     activities: Mapping[Activity, str],
 ) -> PlacingForm:
@@ -215,80 +221,84 @@ def placing_form(
     parsed = book.parsed
     fields: dict[str, Any] = {}
     widget = _PlacingSelect()
-    by_value = {_value_of(activity): activity for activity in activities}
-    known = {"": SelectChoice("", "Ingen")} | {
-        _value_of(activity): SelectChoice(_value_of(activity), text)
+    activities_by_value = {_activity_choice_value(activity): activity for activity in activities}
+    activity_choices = {"": SelectChoice("", "Ingen")} | {
+        _activity_choice_value(activity): SelectChoice(_activity_choice_value(activity), text)
         for activity, text in activities.items()
     }
     line_choices = {
-        line.key: SelectChoice(line.key, line.name, optgroup=SECTION_WORDS[line.section])
+        line.key: SelectChoice(line.key, line.name, optgroup=SECTION_LABELS[line.section])
         for line in lines.values()
     }
-    names = {as_read(activity.name) for activity in activities}
+    names = {normalize_name(activity.name) for activity in activities}
     placed_keys = book.placed_keys
-    for key in book.to_place:
-        place, called = places[key], parsed.called(key)
-        fitting = [line_choices[line.key] for line in charts.fitting(parsed, key, lines)]
-        choices = _line_choices(book, key, fitting, is_placed=key in placed_keys)
-        fields[_field("rad", key)] = SelectField(
-            f"Rad för {called}",
+    for key in book.keys_to_place:
+        placement, label = placements[key], parsed.format_label(key)
+        allowed_choices = [
+            line_choices[line.key] for line in charts.list_allowed_lines(parsed, key, lines)
+        ]
+        choices = _build_line_choices(book, key, allowed_choices, is_placed=key in placed_keys)
+        fields[_build_field_name("rad", key)] = SelectField(
+            f"Rad för {label}",
             [Optional()],
             choices=choices,
-            default=place.line or "",
+            default=placement.line or "",
             widget=widget,
         )
-        section = lines[place.line].section if place.line else None
-        is_cost = StatementSection.COST in (section, charts.section_of(parsed, book.chart, key))
-        if is_cost or place.activity:
-            offered = dict(known)
-            name = name_project(parsed, key)
-            if new_project := _find_new_project(name, place, names):
-                value = _value_of(new_project)
-                by_value[value] = new_project
-                offered[value] = SelectChoice(value, f"Nytt eget projekt: {name}")
-            fields[_field("insats", key)] = SelectField(
-                f"Insats för {called}",
+        section = lines[placement.line].section if placement.line else None
+        is_cost = StatementSection.COST in (section, charts.guess_section(parsed, book.chart, key))
+        if is_cost or placement.activity:
+            row_choices = dict(activity_choices)
+            name = suggest_project_name(parsed, key)
+            if new_project := _find_new_project(name, placement, names):
+                value = _activity_choice_value(new_project)
+                activities_by_value[value] = new_project
+                row_choices[value] = SelectChoice(value, f"Nytt eget projekt: {name}")
+            fields[_build_field_name("insats", key)] = SelectField(
+                f"Insats för {label}",
                 [Optional()],
-                choices=list(offered.values()),
+                choices=list(row_choices.values()),
                 widget=widget,
-                default=_value_of(place.activity),
+                default=_activity_choice_value(placement.activity),
             )
     form = PlacingForm.with_fields(fields, version=book.version_id)
-    form.activities, new_keys = by_value, set(book.new)
+    form.activities, new_keys = activities_by_value, set(book.new)
     for field in form:
         field.flags.optional = False
     year = parsed.years[book.year_index]
     amounts = year.amounts | {key: sum(parts.values()) for key, parts in year.parts.items()}
     form.rows = [
-        PlaceRow(
+        PlacementRow(
             key,
-            parsed.called(key),
+            parsed.format_label(key),
             amounts.get(key, 0),
             key in new_keys,
-            form[_field("rad", key)],
-            getattr(form, _field("insats", key), None),
+            form[_build_field_name("rad", key)],
+            getattr(form, _build_field_name("insats", key), None),
         )
-        for key in book.to_place
+        for key in book.keys_to_place
     ]
     return form
 
 
-def _field(kind: str, key: str) -> str:
+def _build_field_name(kind: str, key: str) -> str:
     """Build a field name such as "rad-4010", escaping characters that an id cannot hold."""
-    signs = (one if one.isascii() and one.isalnum() else f"_{ord(one)}_" for one in key)
-    return f"{kind}-{''.join(signs)}"
+    escaped_chars = (
+        char if char.isascii() and char.isalnum() else f"_{ord(char)}_" for char in key
+    )
+    return f"{kind}-{''.join(escaped_chars)}"
 
 
-def _line_choices(
-    book: Book, key: str, fitting: Iterable[SelectChoice], *, is_placed: bool
+def _build_line_choices(
+    book: Book, key: str, allowed_choices: Iterable[SelectChoice], *, is_placed: bool
 ) -> list[SelectChoice]:
-    choices = list(fitting)
+    choices = list(allowed_choices)
     if dimension_of(key):
         choices.insert(0, SelectChoice("", "Samma rad som kontot"))
     elif not is_placed:
         choices.insert(0, SelectChoice("", "Välj en rad"))
     name = book.parsed.names.get(key, "")
-    if book.own_line_section(key) and name not in {one.label for one in choices}:
+    if book.own_line_section(key) and name not in {choice.label for choice in choices}:
         choices.append(SelectChoice(NEW_LINE, f"Ny rad: {name}", optgroup="Egen rad"))
     return choices
 
@@ -304,7 +314,7 @@ class LineForm(NameForm):
 
     section = RadioField(
         "Redovisas under",
-        choices={section.value: SECTION_WORDS[section] for section in NOTE_SECTIONS},
+        choices={section.value: SECTION_LABELS[section] for section in NOTE_SECTIONS},
         default=StatementSection.COST,
         coerce=StatementSection,
     )
@@ -313,15 +323,17 @@ class LineForm(NameForm):
 class TypedYearForm(EditForm):
     """Key figures of one year."""
 
-    income = MoneyField(TYPED_WORDS["income"], _NOT_NEGATIVE)
-    cost = MoneyField(TYPED_WORDS["cost"], _ANY, description="Med eller utan minustecken.")
-    result = MoneyField(TYPED_WORDS["result"], _ANY, description="Ett underskott skrivs med minus.")
-    equity = MoneyField(
-        TYPED_WORDS["equity"], _ANY, description="Vid årets slut, med årets resultat."
+    income = MoneyField(KEY_FIGURE_LABELS["income"], _NOT_NEGATIVE)
+    cost = MoneyField(KEY_FIGURE_LABELS["cost"], _ANY, description="Med eller utan minustecken.")
+    result = MoneyField(
+        KEY_FIGURE_LABELS["result"], _ANY, description="Ett underskott skrivs med minus."
     )
-    assets = MoneyField(TYPED_WORDS["assets"], _NOT_NEGATIVE, description="Ger soliditeten.")
+    equity = MoneyField(
+        KEY_FIGURE_LABELS["equity"], _ANY, description="Vid årets slut, med årets resultat."
+    )
+    assets = MoneyField(KEY_FIGURE_LABELS["assets"], _NOT_NEGATIVE, description="Ger soliditeten.")
     staff = WholeNumberField(
-        TYPED_WORDS["staff"],
+        KEY_FIGURE_LABELS["staff"],
         _NOT_NEGATIVE,
         description="Personer vid årets slut, inte årsarbetare.",
     )
@@ -329,6 +341,6 @@ class TypedYearForm(EditForm):
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The entered figures, with the cost made positive: reports print either sign."""
-        found = {name: self[name].data for name in TYPED_WORDS if name in self}
-        found |= {"cost": abs(cost)} if (cost := found.get("cost")) else {}
-        return {"version": self.expected_version, "figures": found}
+        figures = {name: self[name].data for name in KEY_FIGURE_LABELS if name in self}
+        figures |= {"cost": abs(cost)} if (cost := figures.get("cost")) else {}
+        return {"version": self.expected_version, "figures": figures}

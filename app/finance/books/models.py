@@ -16,8 +16,8 @@ from sqlalchemy import (
 from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
 from app.finance.books.domain import STATE_TAGS, AccountChart, BookState, charts
-from app.finance.books.domain.lines import NOTE_SECTIONS, StatementSection, as_read
-from app.finance.books.domain.outcome import period_words
+from app.finance.books.domain.lines import NOTE_SECTIONS, StatementSection, normalize_name
+from app.finance.books.domain.outcome import format_period
 from app.finance.books.domain.parsed import ParsedFile, dimension_of
 from app.kernel.database.db import Base, enum_check
 
@@ -64,7 +64,7 @@ class Book(Base):
     @cached_property
     def parsed(self) -> ParsedFile:
         """The parsed content of the file."""
-        return ParsedFile.restored(self.content)
+        return ParsedFile.from_json(self.content)
 
     @property
     def has_previous_year(self) -> bool:
@@ -77,40 +77,40 @@ class Book(Base):
         return {placement.key for placement in self.placements}
 
     @property
-    def to_place(self) -> list[str]:
+    def keys_to_place(self) -> list[str]:
         """The keys of the accounts with a balance, and of their objects."""
-        return self.parsed.to_place(self.year_index, self.dimension)
+        return self.parsed.list_keys_to_place(self.year_index, self.dimension)
 
     @property
     def new(self) -> list[str]:
         """The keys of the accounts and objects that have no placement yet."""
-        placed = self.placed_keys
-        return [key for key in self.to_place if key not in placed]
+        placed_keys = self.placed_keys
+        return [key for key in self.keys_to_place if key not in placed_keys]
 
     @property
     def unplaced(self) -> list[str]:
         """The accounts that have a balance but no line (rule PLACE)."""
         return [key for key in self.new if not dimension_of(key)]
 
-    def shares(self, other: "Book", key: str) -> bool:
+    def has_placed_same_account(self, other: "Book", key: str) -> bool:
         """Return whether this book has placed a key that means the same in another book.
 
         Numbers are reused, so names are compared. An account that one of the books has no name for
         is assumed to be the same.
         """
-        names = {as_read(one.parsed.names.get(key, "")) for one in (self, other)}
-        same = len(names) == 1 or ("" in names and not dimension_of(key))
-        return same and self.chart is other.chart and key in self.placed_keys
+        names = {normalize_name(book.parsed.names.get(key, "")) for book in (self, other)}
+        is_same_name = len(names) == 1 or ("" in names and not dimension_of(key))
+        return is_same_name and self.chart is other.chart and key in self.placed_keys
 
     def own_line_section(self, key: str) -> StatementSection | None:
         """Return the section for a new line named after an account or object, if allowed."""
-        section = charts.section_of(self.parsed, self.chart, key)
+        section = charts.guess_section(self.parsed, self.chart, key)
         return section if section in NOTE_SECTIONS and self.parsed.names.get(key) else None
 
     @property
     def called(self) -> str:
         """A Swedish label such as "bokföringen för 2024"."""
-        return f"bokföringen för {period_words(self.ends_on)}" if self.ends_on else self.filename
+        return f"bokföringen för {format_period(self.ends_on)}" if self.ends_on else self.filename
 
     @property
     def tag(self) -> tuple[str, str]:

@@ -26,34 +26,36 @@ from app.association.organisation.domain import PartyType
 from app.association.organisation.models import MemberOrganisation
 from app.association.organisation.queries import get_association
 from app.finance.activities.domain import Activities
-from app.finance.activities.queries import list_granted, list_projects, read_activities
-from app.finance.books.domain import WAITING, BookState, charts, checks
+from app.finance.activities.queries import list_granted_activities, list_projects, read_activities
+from app.finance.books.domain import PENDING_STATES, BookState, charts, checks
 from app.finance.books.domain.lines import (
     MEMBER_PREFIX,
     BookLine,
     StatementSection,
     all_lines,
-    member_line,
-    own_key,
+    build_member_line,
+    custom_line_key,
 )
-from app.finance.books.domain.outcome import Belonging, BookOutcome, KeyFigures, Placing
+from app.finance.books.domain.outcome import BookMapping, BookOutcome, KeyFigures, LinePlacement
 from app.finance.books.domain.parsed import Balances
-from app.finance.books.domain.suggestions import suggest_place
+from app.finance.books.domain.suggestions import suggest_placement
 from app.finance.books.models import Book, OwnLine, Placement, TypedYear
 from app.finance.budget.models import BudgetLine, Consultation, OwnForecast
 from app.funding.ledger.domain.activities import Activity
 from app.kernel.database import db
 
 
-def lines(session: Session) -> dict[str, BookLine]:
+def load_lines(session: Session) -> dict[str, BookLine]:
     """Return all report lines by key, in print order, including member and own lines."""
 
-    def added() -> Iterator[BookLine]:
-        for one in db.fetch_rows(session, _added_lines()):
-            own = one.section and BookLine(own_key(one.id), one.name, one.section, one.activity_id)
-            yield own or member_line(one.id, one.name)
+    def iter_added_lines() -> Iterator[BookLine]:
+        for row in db.fetch_rows(session, _select_added_lines()):
+            custom_line = row.section and BookLine(
+                custom_line_key(row.id), row.name, row.section, row.activity_id
+            )
+            yield custom_line or build_member_line(row.id, row.name)
 
-    return db.memoize(session, "book lines", lambda: all_lines(added()))
+    return db.memoize(session, "book lines", lambda: all_lines(iter_added_lines()))
 
 
 def _is_line_used(key: ColumnElement[str]) -> ColumnElement[bool]:
@@ -64,13 +66,13 @@ def _is_line_used(key: ColumnElement[str]) -> ColumnElement[bool]:
 
 
 @db.prepared
-def _added_lines() -> db.Statement:
+def _select_added_lines() -> db.Statement:
     """Select the member lines, which have no section, followed by the own lines.
 
     A member that has become a state party keeps its line for as long as stored rows refer to it.
     """
     member = MemberOrganisation
-    own = select(
+    custom_lines = select(
         OwnLine.id,
         OwnLine.name,
         OwnLine.section,
@@ -82,352 +84,429 @@ def _added_lines() -> db.Statement:
         member.party_type.in_([PartyType.REGION, PartyType.MUNICIPALITY])
         | _is_line_used(MEMBER_PREFIX + cast(member.id, Text))
     )
-    return union_all(own, members).order_by("kind", "place")
+    return union_all(custom_lines, members).order_by("kind", "place")
 
 
 @dataclass(frozen=True, slots=True)
-class _Placed:
+class _PlacedBook:
     """A book with its placements, which are faster to load in bulk than as entities."""
 
     book: Book
-    places: Mapping[str, Belonging]
+    places: Mapping[str, LinePlacement]
     activities: Activities
     outcomes: dict[bool, BookOutcome | None] = field(default_factory=dict)  # as read, by ``before``
 
 
 @db.prepared
-def _used(*, first: date, last: date) -> Select[Book]:
-    within = Book.ends_on.between(first, last)
-    return select(Book).where(Book.state == BookState.IN_USE, within).order_by(Book.ends_on)
+def _select_books_in_use(*, first: date, last: date) -> Select[Book]:
+    in_range = Book.ends_on.between(first, last)
+    return select(Book).where(Book.state == BookState.IN_USE, in_range).order_by(Book.ends_on)
 
 
 @db.prepared
-def _placements(*, book_ids: Sequence[int]) -> db.Statement:
+def _select_placements(*, book_ids: Sequence[int]) -> db.Statement:
     columns = Placement.book_id, Placement.key, Placement.line, Placement.activity_id
     return select(*columns).where(Placement.book_id.in_(book_ids))
 
 
-def _to_places(book: Book, activities: Activities) -> dict[str, Belonging]:
+def _map_placements_by_key(book: Book, activities: Activities) -> dict[str, LinePlacement]:
     return {
-        row.key: Belonging(row.line, activities.get(row.activity_id)) for row in book.placements
+        row.key: LinePlacement(row.line, activities.get(row.activity_id)) for row in book.placements
     }
 
 
-def _load_placed(session: Session, book: Book) -> _Placed:
+def _load_placed_book(session: Session, book: Book) -> _PlacedBook:
     activities = read_activities(session)
-    return _Placed(book, _to_places(book, activities), activities)
+    return _PlacedBook(book, _map_placements_by_key(book, activities), activities)
 
 
-def read_places(session: Session, book: Book) -> dict[str, Belonging]:
+def load_placements(session: Session, book: Book) -> dict[str, LinePlacement]:
     """Return the placements of a book's accounts and objects, by key."""
-    return dict(_load_placed(session, book).places)
+    return dict(_load_placed_book(session, book).places)
 
 
-def _in_use(session: Session, first: int, last: int) -> list[_Placed]:
+def _load_books_in_use(session: Session, first_year: int, last_year: int) -> list[_PlacedBook]:
     """Return the books in use for a range of years, in order, memoized per year."""
-    read: dict[int, list[_Placed]] = db.memoize(session, "books in use", dict)
-    if unread := [year for year in range(first, last + 1) if year not in read]:
-        asked = _used(first=date(unread[0], 1, 1), last=date(unread[-1], 12, 31))
-        found = db.execute(session, asked).scalars().all()
-        places: dict[int, dict[str, Belonging]] = {one.id: {} for one in found}
-        activities = read_activities(session) if found else Activities({}, {})
-        place = cache(Belonging)  # most accounts share the same few lines
-        for one in db.fetch_rows(session, _placements(book_ids=[*places])):
-            places[one.book_id][one.key] = place(one.line, activities.get(one.activity_id))
-        for year in unread:
-            own = (book for book in found if book.ends_on.year == year)
-            read[year] = [_Placed(book, places[book.id], activities) for book in own]
-    return [one for year in range(first, last + 1) for one in read[year]]
+    books_by_year: dict[int, list[_PlacedBook]] = db.memoize(session, "books in use", dict)
+    if uncached_years := [
+        year for year in range(first_year, last_year + 1) if year not in books_by_year
+    ]:
+        statement = _select_books_in_use(
+            first=date(uncached_years[0], 1, 1), last=date(uncached_years[-1], 12, 31)
+        )
+        books_in_use = db.execute(session, statement).scalars().all()
+        placements_by_book: dict[int, dict[str, LinePlacement]] = {
+            book.id: {} for book in books_in_use
+        }
+        activities = read_activities(session) if books_in_use else Activities({}, {})
+        make_placement = cache(LinePlacement)  # most accounts share the same few lines
+        for row in db.fetch_rows(session, _select_placements(book_ids=[*placements_by_book])):
+            placements_by_book[row.book_id][row.key] = make_placement(
+                row.line, activities.get(row.activity_id)
+            )
+        for year in uncached_years:
+            year_books = (book for book in books_in_use if book.ends_on.year == year)
+            books_by_year[year] = [
+                _PlacedBook(book, placements_by_book[book.id], activities) for book in year_books
+            ]
+    return [
+        placed_book
+        for year in range(first_year, last_year + 1)
+        for placed_book in books_by_year[year]
+    ]
 
 
-def of_book(
+def compute_book_outcome(
     book: Book,
-    known: dict[str, BookLine],
+    lines_by_key: dict[str, BookLine],
     activities: Activities,
     *,
     before: bool = False,
 ) -> BookOutcome | None:
     """Compute a book's outcome for its year, or the year ``before``; None if it has none."""
-    return _outcome(_Placed(book, _to_places(book, activities), activities), known, before=before)
+    return _get_cached_outcome(
+        _PlacedBook(book, _map_placements_by_key(book, activities), activities),
+        lines_by_key,
+        before=before,
+    )
 
 
-def _outcome(
-    placed: _Placed, known: dict[str, BookLine], *, before: bool = False
+def _get_cached_outcome(
+    placed_book: _PlacedBook, lines_by_key: dict[str, BookLine], *, before: bool = False
 ) -> BookOutcome | None:
-    if before not in placed.outcomes:
-        placed.outcomes[before] = _read(placed, known, before=before)
-    return placed.outcomes[before]
+    if before not in placed_book.outcomes:
+        placed_book.outcomes[before] = _compute_outcome(placed_book, lines_by_key, before=before)
+    return placed_book.outcomes[before]
 
 
 def find_line_activities(
-    known: Mapping[str, BookLine], activities: Activities, year: int
+    lines_by_key: Mapping[str, BookLine], activities: Activities, year: int
 ) -> dict[str, Activity]:
     """Map each own line that was created for an activity to that activity."""
     return {
         key: activity
-        for key, line in known.items()
+        for key, line in lines_by_key.items()
         if line.activity_id and (activity := activities.resolve(line.activity_id, year))
     }
 
 
-def _read(placed: _Placed, known: dict[str, BookLine], *, before: bool) -> BookOutcome | None:
-    book = placed.book
+def _compute_outcome(
+    placed_book: _PlacedBook, lines_by_key: dict[str, BookLine], *, before: bool
+) -> BookOutcome | None:
+    book = placed_book.book
     balances = book.parsed.years.get(book.year_index - before)
     if balances is None or book.ends_on is None:
         return None
-    year, activities = book.ends_on.year - before, placed.activities
-    joined = {
+    year, activities = book.ends_on.year - before, placed_book.activities
+    resolved_activities = {
         activities.get(project_id): activities.resolve(project_id, year)
         for project_id in activities.joins
     }
-    places = {
-        key: replace(place, activity=joined[place.activity]) if place.activity in joined else place
-        for key, place in placed.places.items()
+    placements = {
+        key: replace(placement, activity=resolved_activities[placement.activity])
+        if placement.activity in resolved_activities
+        else placement
+        for key, placement in placed_book.places.items()
     }
-    line_activities = find_line_activities(known, activities, year)
-    placing = Placing(places, known, book.parsed.names, book.dimension, line_activities)
+    line_activities = find_line_activities(lines_by_key, activities, year)
+    mapping = BookMapping(
+        placements, lines_by_key, book.parsed.names, book.dimension, line_activities
+    )
     ends_on = date(year, 12, 31) if before else book.ends_on
     opening = None
     if balances.opening:
-        posts = placing.posts(Balances(closing=balances.opening))
+        posts = mapping.build_posts(Balances(closing=balances.opening))
         opening = BookOutcome(year - 1, date(year - 1, 12, 31), book.id, compared=True, posts=posts)
     return BookOutcome(
-        year, ends_on, book.id, before, placing.posts(balances), opening, balances.starts_on
+        year, ends_on, book.id, before, mapping.build_posts(balances), opening, balances.starts_on
     )
 
 
-def periods(session: Session, years: Collection[int]) -> dict[date, BookOutcome]:
+def map_outcomes_by_end_date(session: Session, years: Collection[int]) -> dict[date, BookOutcome]:
     """Return every part-year and whole-year outcome of some years, ordered by end date.
 
     A year without any book of its own is read from the comparison figures of the next, if a
     person has confirmed that they are the whole year. They never displace its own books.
     """
-    books = _in_use(session, min(years), max(years) + 1) if years else ()
-    known = lines(session) if books else {}
-    found: dict[date, BookOutcome] = {}
-    own_years = {db.or_404(used.book.ends_on).year for used in books}
-    for before, used in product((False, True), reversed(books)):
-        own = db.or_404(used.book.ends_on)
-        if before and (own.year - 1 in own_years or not used.book.previous_year_confirmed):
+    placed_books = _load_books_in_use(session, min(years), max(years) + 1) if years else ()
+    lines_by_key = load_lines(session) if placed_books else {}
+    outcomes_by_end: dict[date, BookOutcome] = {}
+    years_with_books = {db.or_404(placed_book.book.ends_on).year for placed_book in placed_books}
+    for before, placed_book in product((False, True), reversed(placed_books)):
+        ends_on = db.or_404(placed_book.book.ends_on)
+        if before and (
+            ends_on.year - 1 in years_with_books or not placed_book.book.previous_year_confirmed
+        ):
             continue
-        day = date(own.year - 1, 12, 31) if before else own
-        if day.year in years and day not in found and (one := _outcome(used, known, before=before)):
-            found[day] = one
-    return dict(sorted(found.items()))
+        day = date(ends_on.year - 1, 12, 31) if before else ends_on
+        if (
+            day.year in years
+            and day not in outcomes_by_end
+            and (period_outcome := _get_cached_outcome(placed_book, lines_by_key, before=before))
+        ):
+            outcomes_by_end[day] = period_outcome
+    return dict(sorted(outcomes_by_end.items()))
 
 
 def find_last_booked_day(session: Session, year: int) -> date | None:
     """Return the end date of a year's latest outcome, without loading any amounts."""
-    own = Book.ends_on.between(date(year, 1, 1), date(year, 12, 31))
-    following = Book.ends_on.between(date(year + 1, 1, 1), date(year + 1, 12, 31))
+    in_year = Book.ends_on.between(date(year, 1, 1), date(year, 12, 31))
+    in_next_year = Book.ends_on.between(date(year + 1, 1, 1), date(year + 1, 12, 31))
     days = session.scalars(
         select(Book.ends_on)
         .filter_by(state=BookState.IN_USE)
-        .where(own | (following & Book.previous_year_confirmed))
+        .where(in_year | (in_next_year & Book.previous_year_confirmed))
     ).all()
-    own_days = (day for day in days if day and day.year == year)
-    return max(own_days, default=date(year, 12, 31) if days else None)
+    days_in_year = (day for day in days if day and day.year == year)
+    return max(days_in_year, default=date(year, 12, 31) if days else None)
 
 
-def outcomes(session: Session, years: Iterable[int]) -> dict[int, BookOutcome]:
+def map_outcomes_by_year(session: Session, years: Iterable[int]) -> dict[int, BookOutcome]:
     """Return the latest outcome of each given year, omitting years without books."""
-    return {one.year: one for one in periods(session, set(years)).values()}
+    return {
+        period_outcome.year: period_outcome
+        for period_outcome in map_outcomes_by_end_date(session, set(years)).values()
+    }
 
 
-def outcome(session: Session, year: int) -> BookOutcome | None:
+def find_outcome(session: Session, year: int) -> BookOutcome | None:
     """Return a year's latest booked outcome (Bokfört), or None."""
-    return outcomes(session, [year]).get(year)
+    return map_outcomes_by_year(session, [year]).get(year)
 
 
-def key_figures(session: Session, years: Iterable[int]) -> dict[int, KeyFigures]:
+def map_key_figures_by_year(session: Session, years: Iterable[int]) -> dict[int, KeyFigures]:
     """Return key figures per year; whole-year books override hand-entered figures."""
-    found = {year: KeyFigures(year) for year in years}
-    for row in session.scalars(select(TypedYear).where(TypedYear.year.in_(found))):
-        found[row.year] = db.from_row(KeyFigures, row)
-    for year, booked in outcomes(session, found).items():
-        if booked.whole_year:
-            found[year] = replace(
-                found[year],
-                income=booked.total(StatementSection.INCOME),
-                cost=booked.total(StatementSection.COST),
-                result=booked.result,
-                equity=booked.equity,
-                assets=booked.assets,
+    figures_by_year = {year: KeyFigures(year) for year in years}
+    for row in session.scalars(select(TypedYear).where(TypedYear.year.in_(figures_by_year))):
+        figures_by_year[row.year] = db.from_row(KeyFigures, row)
+    for year, year_outcome in map_outcomes_by_year(session, figures_by_year).items():
+        if year_outcome.whole_year:
+            figures_by_year[year] = replace(
+                figures_by_year[year],
+                income=year_outcome.total(StatementSection.INCOME),
+                cost=year_outcome.total(StatementSection.COST),
+                result=year_outcome.result,
+                equity=year_outcome.equity,
+                assets=year_outcome.assets,
                 booked=True,
             )
-    return found
+    return figures_by_year
 
 
-def typed_year(session: Session, year: int) -> TypedYear | None:
+def find_typed_year(session: Session, year: int) -> TypedYear | None:
     """Return a year's hand-entered key figures, or None."""
-    asked = select(TypedYear).filter_by(year=year).execution_options(populate_existing=True)
-    return session.scalar(asked)
+    statement = select(TypedYear).filter_by(year=year).execution_options(populate_existing=True)
+    return session.scalar(statement)
 
 
-def first_years(session: Session) -> tuple[int | None, int | None]:
+def find_first_years(session: Session) -> tuple[int | None, int | None]:
     """Return the earliest year with books in use, and the earliest with entered figures."""
-    booked = session.scalar(select(func.min(Book.ends_on)).filter_by(state=BookState.IN_USE))
-    typed = session.scalar(select(func.min(TypedYear.year)))
-    return booked.year if booked else None, typed
+    first_end_date = session.scalar(
+        select(func.min(Book.ends_on)).filter_by(state=BookState.IN_USE)
+    )
+    first_typed_year = session.scalar(select(func.min(TypedYear.year)))
+    return first_end_date.year if first_end_date else None, first_typed_year
 
 
-def book(session: Session, book_id: int) -> Book:
+def get_book(session: Session, book_id: int) -> Book:
     """Return one book; raises NotFound."""
     return db.or_404(session.get(Book, book_id))
 
 
-def version(session: Session, book_id: int) -> int | None:
+def find_book_version(session: Session, book_id: int) -> int | None:
     """Return a book's current version number, or None if it was deleted."""
     return session.scalar(select(Book.version_id).filter_by(id=book_id))
 
 
-def books(session: Session) -> list[Book]:
+def list_books(session: Session) -> list[Book]:
     """Return all books, most recently imported first."""
     return list(session.scalars(select(Book).order_by(Book.id.desc())))
 
 
-def in_use_to(session: Session, day: date | None) -> Book | None:
+def find_book_in_use_ending_on(session: Session, day: date | None) -> Book | None:
     return session.scalar(select(Book).filter_by(state=BookState.IN_USE, ends_on=day))
 
 
-def same_in_use(session: Session, found: Book) -> Book | None:
+def find_duplicate_in_use(session: Session, book: Book) -> Book | None:
     """Return a book in use that was imported from an identical file."""
     return session.scalars(
-        select(Book).filter_by(state=BookState.IN_USE, sha256=found.sha256)
+        select(Book).filter_by(state=BookState.IN_USE, sha256=book.sha256)
     ).first()
 
 
-def waiting(session: Session, year: int) -> Book | None:
+def find_pending_book(session: Session, year: int) -> Book | None:
     """Return a year's most recently imported book that is not yet in use."""
-    asked = _waiting(first=date(year, 1, 1), last=date(year, 12, 31))
-    return db.execute(session, asked).scalars().first()
+    statement = _select_pending_book(first=date(year, 1, 1), last=date(year, 12, 31))
+    return db.execute(session, statement).scalars().first()
 
 
 @db.prepared
-def _waiting(*, first: date, last: date) -> Select[Book]:
-    asked = select(Book).where(Book.state.in_(WAITING), Book.ends_on.between(first, last))
-    return asked.order_by(Book.id.desc()).limit(1)
-
-
-def stranger(session: Session, found: Book) -> bool:
-    """Return whether the file states an organisation number other than the association's."""
-    numbers = found.parsed.organisation_number, get_association(session).organisation_number
-    theirs, own = (re.sub(r"\D", "", one)[-10:] for one in numbers)
-    return bool(found.parsed.organisation_number) and theirs != own
-
-
-def earlier_places(session: Session, found: Book) -> dict[str, Belonging]:
-    """Return placements from other books for a book's new keys, nearest book in use first."""
-    day = found.ends_on or date.max
-    others = [one for one in books(session) if one is not found]
-    others.sort(
-        key=lambda one: (one.state is not BookState.IN_USE, abs((one.ends_on or date.min) - day))
+def _select_pending_book(*, first: date, last: date) -> Select[Book]:
+    statement = select(Book).where(
+        Book.state.in_(PENDING_STATES), Book.ends_on.between(first, last)
     )
-    places: dict[str, Belonging] = {}
-    wanted, activities = set(found.new), read_activities(session)
-    for one in others:
-        for key, place in _to_places(one, activities).items():
-            if key in wanted and key not in places and one.shares(found, key):
-                places[key] = place
-    return places
+    return statement.order_by(Book.id.desc()).limit(1)
 
 
-def list_choices(session: Session, book: Book) -> list[Activity]:
+def has_other_organisation_number(session: Session, book: Book) -> bool:
+    """Return whether the file states an organisation number other than the association's."""
+    numbers = book.parsed.organisation_number, get_association(session).organisation_number
+    file_number, association_number = (re.sub(r"\D", "", number)[-10:] for number in numbers)
+    return bool(book.parsed.organisation_number) and file_number != association_number
+
+
+def find_inherited_placements(session: Session, book: Book) -> dict[str, LinePlacement]:
+    """Return placements from other books for a book's new keys, nearest book in use first."""
+    day = book.ends_on or date.max
+    other_books = [other_book for other_book in list_books(session) if other_book is not book]
+    other_books.sort(
+        key=lambda other_book: (
+            other_book.state is not BookState.IN_USE,
+            abs((other_book.ends_on or date.min) - day),
+        )
+    )
+    placements: dict[str, LinePlacement] = {}
+    new_keys, activities = set(book.new), read_activities(session)
+    for other_book in other_books:
+        for key, placement in _map_placements_by_key(other_book, activities).items():
+            if (
+                key in new_keys
+                and key not in placements
+                and other_book.has_placed_same_account(book, key)
+            ):
+                placements[key] = placement
+    return placements
+
+
+def list_activity_choices(session: Session, book: Book) -> list[Activity]:
     """Return the activities that a book's costs can be placed on."""
     year = (book.ends_on or date.max).year
-    return [*list_granted(session, year), *list_projects(session)]
+    return [*list_granted_activities(session, year), *list_projects(session)]
 
 
-def suggestions(session: Session, book: Book) -> dict[str, Belonging]:
+def suggest_placements(session: Session, book: Book) -> dict[str, LinePlacement]:
     """Suggest a placement for each of a book's new accounts and objects."""
     if not book.new:
         return {}
-    known, choices = lines(session), list_choices(session, book)
-    return {key: suggest_place(book.parsed, book.chart, key, known, choices) for key in book.new}
+    lines_by_key, activities = load_lines(session), list_activity_choices(session, book)
+    return {
+        key: suggest_placement(book.parsed, book.chart, key, lines_by_key, activities)
+        for key in book.new
+    }
 
 
-def describe_place(place: Belonging, known: Mapping[str, BookLine]) -> str:
-    line = known[place.line].name if place.line else "Samma rad som kontot"
-    return f"{line}, {place.activity.name}" if place.activity else line
+def describe_placement(placement: LinePlacement, lines_by_key: Mapping[str, BookLine]) -> str:
+    line = lines_by_key[placement.line].name if placement.line else "Samma rad som kontot"
+    return f"{line}, {placement.activity.name}" if placement.activity else line
 
 
-def own_lines(session: Session) -> Sequence[OwnLine]:
+def list_own_lines(session: Session) -> Sequence[OwnLine]:
     """Return the lines that the association has added."""
     return session.scalars(select(OwnLine).order_by(OwnLine.id)).all()
 
 
-def own_line(session: Session, line_id: int) -> OwnLine:
+def get_own_line(session: Session, line_id: int) -> OwnLine:
     """Return a line that the association has added; raises NotFound."""
     return db.or_404(session.get(OwnLine, line_id))
 
 
-def breaks(session: Session, year: int) -> list[checks.OpeningGap]:
+def list_opening_gaps_for_year(session: Session, year: int) -> list[checks.OpeningGap]:
     """List the gaps between the year's latest book's opening and last year's closing."""
-    found = _in_use(session, year, year)
-    return _breaks(session, found[-1]) if found else []
+    placed_books = _load_books_in_use(session, year, year)
+    return _list_opening_gaps(session, placed_books[-1]) if placed_books else []
 
 
-def breaks_of(session: Session, found: Book) -> list[checks.OpeningGap]:
+def list_opening_gaps_for_book(session: Session, book: Book) -> list[checks.OpeningGap]:
     """List the gaps between a book's opening and last year's closing (rule BOOKS).
 
     The list is empty when either side is unknown.
     """
-    return _breaks(session, _load_placed(session, found))
+    return _list_opening_gaps(session, _load_placed_book(session, book))
 
 
-def _breaks(session: Session, placed: _Placed) -> list[checks.OpeningGap]:
-    found = placed.book
-    opened = found.parsed.years[found.year_index].opening
-    if not (found.ends_on and opened):
+def _list_opening_gaps(session: Session, placed_book: _PlacedBook) -> list[checks.OpeningGap]:
+    book = placed_book.book
+    opening_balances = book.parsed.years[book.year_index].opening
+    if not (book.ends_on and opening_balances):
         return []
-    end = date(found.ends_on.year - 1, 12, 31)
-    earlier = [one for one in _in_use(session, end.year, end.year) if one.book.ends_on == end]
-    if not earlier:
+    previous_year_end = date(book.ends_on.year - 1, 12, 31)
+    previous_books = [
+        candidate
+        for candidate in _load_books_in_use(session, previous_year_end.year, previous_year_end.year)
+        if candidate.book.ends_on == previous_year_end
+    ]
+    if not previous_books:
         return []
-    last, known = earlier[0].book, lines(session)
-    closed = last.parsed.years[last.year_index].closing
-    if closed.keys() & opened.keys() and last.chart is found.chart:
-        equity = [
+    previous_book, lines_by_key = previous_books[0].book, load_lines(session)
+    closing_balances = previous_book.parsed.years[previous_book.year_index].closing
+    if closing_balances.keys() & opening_balances.keys() and previous_book.chart is book.chart:
+        equity_keys = [
             key
-            for key, place in {**earlier[0].places, **placed.places}.items()
-            if place.line and known[place.line].section is StatementSection.EQUITY
+            for key, placement in {**previous_books[0].places, **placed_book.places}.items()
+            if placement.line and lines_by_key[placement.line].section is StatementSection.EQUITY
         ]
-        return checks.breaks(closed, opened, last.parsed.names | found.parsed.names, equity)
+        return checks.list_opening_gaps(
+            closing_balances,
+            opening_balances,
+            previous_book.parsed.names | book.parsed.names,
+            equity_keys,
+        )
     # Somebody else keeps the books now, on other accounts: only the sums can be compared.
-    was, now = db.or_404(_outcome(earlier[0], known)), db.or_404(_outcome(placed, known))
-    return checks.breaks_by_section(was, db.or_404(now.opening))
+    previous_outcome, current_outcome = (
+        db.or_404(_get_cached_outcome(previous_books[0], lines_by_key)),
+        db.or_404(_get_cached_outcome(placed_book, lines_by_key)),
+    )
+    return checks.list_opening_gaps_by_section(previous_outcome, db.or_404(current_outcome.opening))
 
 
-def list_better_places(session: Session, book: Book) -> list[charts.BetterPlace]:
+def list_placement_suggestions(session: Session, book: Book) -> list[charts.PlacementSuggestion]:
     """Suggest moving accounts to lines that did not exist when they were placed.
 
     A placement that has been saved since, in any book, is deliberate and is not questioned.
     """
-    return _list_better_places(session, _load_placed(session, book))
+    return _list_placement_suggestions(session, _load_placed_book(session, book))
 
 
 def find_books_to_review(
     session: Session, year: int, book_ids: Collection[int]
-) -> list[tuple[Book, list[charts.BetterPlace]]]:
+) -> list[tuple[Book, list[charts.PlacementSuggestion]]]:
     """List the given books that have placement suggestions, each with its suggestions."""
-    used = (one for one in _in_use(session, year - 1, year + 1) if one.book.id in book_ids)
-    places = ((placed.book, _list_better_places(session, placed)) for placed in used)
-    return [(book, better) for book, better in places if better]
+    used_books = (
+        placed_book
+        for placed_book in _load_books_in_use(session, year - 1, year + 1)
+        if placed_book.book.id in book_ids
+    )
+    suggestions_by_book = (
+        (placed.book, _list_placement_suggestions(session, placed)) for placed in used_books
+    )
+    return [
+        (book, book_suggestions)
+        for book, book_suggestions in suggestions_by_book
+        if book_suggestions
+    ]
 
 
-def _list_better_places(session: Session, placed: _Placed) -> list[charts.BetterPlace]:
-    book = placed.book
+def _list_placement_suggestions(
+    session: Session, placed_book: _PlacedBook
+) -> list[charts.PlacementSuggestion]:
+    book = placed_book.book
     if book.places_reviewed:
         return []
-    on_lines = {key: place.line for key, place in placed.places.items() if place.line}
-    better = [*charts.find_better_places(book.parsed, book.chart, on_lines, lines(session))]
-    if not better:
+    line_by_account = {key: place.line for key, place in placed_book.places.items() if place.line}
+    candidates = [
+        *charts.suggest_detail_lines(book.parsed, book.chart, line_by_account, load_lines(session))
+    ]
+    if not candidates:
         return []
-    reviewed = (
+    statement = (
         select(Placement.key, Placement.line)
         .join(Book)
         .where(Book.places_reviewed, Book.chart == book.chart)
-        .where(Placement.key.in_([place.account for place in better]))
+        .where(Placement.key.in_([place.account for place in candidates]))
     )
-    chosen = {(row.key, row.line) for row in session.execute(reviewed)}
-    return [place for place in better if (place.account, place.current.key) not in chosen]
+    reviewed_placements = {(row.key, row.line) for row in session.execute(statement)}
+    return [
+        place
+        for place in candidates
+        if (place.account, place.current.key) not in reviewed_placements
+    ]

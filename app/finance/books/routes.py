@@ -13,17 +13,17 @@ from app.finance.activities.queries import read_activities
 from app.finance.books import domain, forms, queries, services
 from app.finance.books.domain import (
     KEEP_BOOKS,
+    PENDING_STATES,
     SEE_BOOKS,
-    WAITING,
     BookState,
+    book_tables,
     checks,
     outcome,
-    showing,
 )
 from app.finance.books.domain.lines import (
     EQUITY_BROUGHT,
     LINE_PREFIX,
-    SECTION_WORDS,
+    SECTION_LABELS,
     StatementSection,
 )
 from app.finance.books.models import Book
@@ -60,7 +60,7 @@ _TOO_LARGE = domain.SENTENCES["books.too_large"]
 @requires(SEE_BOOKS)
 def index() -> ViewResponse:
     """List the imported files, with an upload form for the office."""
-    return _index(forms.FileForm())
+    return _render_index(forms.FileForm())
 
 
 @pages.post("")
@@ -72,63 +72,71 @@ def bring() -> ViewResponse:
     if form.validate_on_submit():
         with form.catch_domain_errors():
             file = form.file.data
-            brought = services.read(file.filename, file.read(), keep=form.keep.data)
+            uploaded = services.parse_upload(file.filename, file.read(), keep=form.keep.data)
             with db.transaction() as session:
-                book = services.add(session, actor=require_actor(), brought=brought)
-            if same := queries.same_in_use(db.session(), book):
-                flash(f"Samma fil är redan inläst, och används som {same.called}.", "warning")
-            return _onwards(book)
-    return _index(form)
+                book = services.add_book(session, actor=require_actor(), upload=uploaded)
+            if duplicate := queries.find_duplicate_in_use(db.session(), book):
+                flash(f"Samma fil är redan inläst, och används som {duplicate.called}.", "warning")
+            return _redirect_to_next_step(book)
+    return _render_index(form)
 
 
-def _index(form: forms.FileForm) -> ViewResponse:
-    books = queries.books(db.session())
-    used = [one for one in books if one.state is BookState.IN_USE]
+def _render_index(form: forms.FileForm) -> ViewResponse:
+    books = queries.list_books(db.session())
+    books_in_use = [book for book in books if book.state is BookState.IN_USE]
     return form.render(
         "finance/books/index.html",
-        waiting=[_listed(one, one.place) for one in books if one.state in WAITING],
-        used=[
-            _listed(one, url_for(".year", year=day.year, till=day))
-            for day, one in sorted(((b.ends_on, b) for b in used if b.ends_on), reverse=True)
+        waiting=[
+            _build_list_row(book, book.place) for book in books if book.state in PENDING_STATES
         ],
-        replaced=[_listed(one, one.place) for one in books if one.state is BookState.REPLACED],
+        used=[
+            _build_list_row(book, url_for(".year", year=day.year, till=day))
+            for day, book in sorted(
+                ((book.ends_on, book) for book in books_in_use if book.ends_on), reverse=True
+            )
+        ],
+        replaced=[
+            _build_list_row(book, book.place) for book in books if book.state is BookState.REPLACED
+        ],
         most=MAX_UPLOAD_SIZE,
         too_large=_TOO_LARGE,
     )
 
 
-def _listed(book: Book, href: str) -> dict[str, str]:
+def _build_list_row(book: Book, href: str) -> dict[str, str]:
     return {
         "href": href,
-        "text": outcome.period_words(book.ends_on) if book.ends_on else "År inte angivet",
+        "text": outcome.format_period(book.ends_on) if book.ends_on else "År inte angivet",
         "note": f"{book.filename}, inläst {format_day(book.read_on)} av {book.read_by}",
         "kind": book.tag[0],
-        "state": book.tag[1] if book.state in WAITING else "",  # the heading says it of the others
+        "state": book.tag[1]
+        if book.state in PENDING_STATES
+        else "",  # the heading says it of the others
     }
 
 
-def _onwards(book: Book) -> ViewResponse:
+def _redirect_to_next_step(book: Book) -> ViewResponse:
     """Redirect to the book's next import step: period, placement or overview."""
-    step = ".period" if book.ends_on is None else ".place" if book.new else ".show"
-    return redirect_to(step, book_id=book.id)
+    endpoint = ".period" if book.ends_on is None else ".place" if book.new else ".show"
+    return redirect_to(endpoint, book_id=book.id)
 
 
 @pages.route(f"{_FILE}/period", methods=GET_POST)
 @requires(KEEP_BOOKS)
 def period(book_id: int) -> ViewResponse:
     """Confirm that a file is the association's books, and the date that they end on."""
-    book = queries.book(db.session(), book_id)
-    if book.state not in WAITING:
+    book = queries.get_book(db.session(), book_id)
+    if book.state not in PENDING_STATES:
         return redirect_to(".show", book_id=book_id)
     form = forms.PeriodForm(book)
-    if form.run_on_submit(services.confirm, book=book):
-        return _onwards(book)
+    if form.run_on_submit(services.confirm_period, book=book):
+        return _redirect_to_next_step(book)
     return form.render(
         "finance/books/period.html",
         book=book,
-        likely=checks.likely_end(book.parsed),
-        shows_end=checks.shows_end(book.parsed),
-        stranger=queries.stranger(db.session(), book),
+        likely=checks.estimate_end_date(book.parsed),
+        shows_end=checks.has_end_date_hint(book.parsed),
+        stranger=queries.has_other_organisation_number(db.session(), book),
     )
 
 
@@ -137,34 +145,39 @@ def period(book_id: int) -> ViewResponse:
 def place(book_id: int) -> ViewResponse:
     """Show and save the form that places a book's accounts and objects on report lines."""
     session = db.session()
-    book = queries.book(session, book_id)
+    book = queries.get_book(session, book_id)
     if book.ends_on is None:
-        return _onwards(book)
-    stored = queries.read_places(session, book)
-    placed_on = (place.activity for place in stored.values() if place.activity)
-    choices = label_activities([*queries.list_choices(session, book), *placed_on])
-    places = queries.suggestions(session, book) | stored
-    form = forms.placing_form(book, places, queries.lines(session), choices)
-    sent = form.validate_on_submit()
-    others = (
-        form.run_for_result(services.place, actor=require_actor(), book=book, **form.service_kwargs)
-        if sent
+        return _redirect_to_next_step(book)
+    saved_placements = queries.load_placements(session, book)
+    placed_activities = (place.activity for place in saved_placements.values() if place.activity)
+    choices = label_activities([*queries.list_activity_choices(session, book), *placed_activities])
+    placements = queries.suggest_placements(session, book) | saved_placements
+    form = forms.build_placing_form(book, placements, queries.load_lines(session), choices)
+    is_submitted = form.validate_on_submit()
+    changed_books = (
+        form.run_for_result(
+            services.place_accounts, actor=require_actor(), book=book, **form.service_kwargs
+        )
+        if is_submitted
         else None
     )
-    if others is not None:
-        if others:
-            also = join_words(sorted({one.called for one in others}))
-            flash(f"Kopplingen är ändrad också i {also}.", "info")
-        if left := len(book.unplaced):
-            flash(f"Sparat. {pluralize(left, 'Ett konto', 'konton')} saknar ännu rad.", "warning")
+    if changed_books is not None:
+        if changed_books:
+            book_names = join_words(sorted({other_book.called for other_book in changed_books}))
+            flash(f"Kopplingen är ändrad också i {book_names}.", "info")
+        if unplaced_count := len(book.unplaced):
+            flash(
+                f"Sparat. {pluralize(unplaced_count, 'Ett konto', 'konton')} saknar ännu rad.",
+                "warning",
+            )
         else:
             flash("Kopplingen är sparad.", "success")
-        return _onwards(book)
+        return _redirect_to_next_step(book)
     return form.render(
         "finance/books/place.html",
         book=book,
-        exact=showing.exact,
-        better_places=queries.list_better_places(session, book),
+        exact=book_tables.format_exact_amount,
+        better_places=queries.list_placement_suggestions(session, book),
     )
 
 
@@ -173,22 +186,29 @@ def place(book_id: int) -> ViewResponse:
 def show(book_id: int) -> ViewResponse:
     """Show an imported file's statements, warnings and history."""
     session = db.session()
-    book, lines = queries.book(session, book_id), queries.lines(session)
+    book, lines = queries.get_book(session, book_id), queries.load_lines(session)
     activities = read_activities(session)
-    both = (queries.of_book(book, lines, activities, before=before) for before in (False, True))
-    years = list(filter(None, both))
-    former = queries.in_use_to(session, book.ends_on)
+    outcomes = (
+        queries.compute_book_outcome(book, lines, activities, before=before)
+        for before in (False, True)
+    )
+    years = list(filter(None, outcomes))
+    book_in_use = queries.find_book_in_use_ending_on(session, book.ends_on)
     return render_template(
         "finance/books/show.html",
         book=book,
         form=VersionForm(version=book.version_id),
-        tables=[] if book.unplaced else showing.by_line(years, lines, lambda _year, _key: ""),
-        former=former if former is not book else None,
+        tables=[]
+        if book.unplaced
+        else book_tables.build_statement_tables(years, lines, lambda _year, _key: ""),
+        former=book_in_use if book_in_use is not book else None,
         consequences=list(_describe_consequences(book)),
-        breaks=queries.breaks_of(session, book),
-        stranger=queries.stranger(session, book),
-        chart=domain.CHART_WORDS[book.chart],
-        standing=checks.STANDING_WORDS[checks.standing(book.parsed.years[book.year_index])],
+        breaks=queries.list_opening_gaps_for_book(session, book),
+        stranger=queries.has_other_organisation_number(session, book),
+        chart=domain.CHART_LABELS[book.chart],
+        standing=checks.YEAR_BALANCE_LABELS[
+            checks.classify_balance(book.parsed.years[book.year_index])
+        ],
         events=audit_log.list_entries(session, book),
     )
 
@@ -198,28 +218,41 @@ def _describe_consequences(book: Book) -> Iterator[str]:
     if book.state is BookState.IN_USE or book.ends_on is None:
         return
     session, year, parsed = db.session(), book.ends_on.year, book.parsed
-    yield from checks.list_period_doubts(parsed, book.year_index, book.ends_on)
+    yield from checks.list_period_warnings(parsed, book.year_index, book.ends_on)
     for title in filter(None, services.book_users(session, book.ends_on)):
         yield (
             f"{title} är låst och bygger på de belopp som används nu. Dokumentet ändras inte, men "
             "Klubba visar var den nya filen avviker från det."
         )
-    outcomes = queries.outcomes(session, [year - 1, year])
+    outcomes = queries.map_outcomes_by_year(session, [year - 1, year])
     if current := outcomes.get(year):
-        other = queries.book(session, current.book_id)
+        current_book = queries.get_book(session, current.book_id)
         if current.compared:
-            yield f"Filen ersätter jämförelsetalen för hela {year} ur {other.filename}."
+            yield f"Filen ersätter jämförelsetalen för hela {year} ur {current_book.filename}."
         elif current.ends_on > book.ends_on:
-            yield f"{other.filename} går till {current.ends_on} och förblir årets senaste fil."
-        elif parsed.made_on and other.parsed.made_on and parsed.made_on < other.parsed.made_on:
+            yield f"{current_book.filename} går till {current.ends_on} och förblir årets senaste fil."
+        elif (
+            parsed.made_on
+            and current_book.parsed.made_on
+            and parsed.made_on < current_book.parsed.made_on
+        ):
             yield (
-                f"Filen skapades {parsed.made_on} och är äldre än {other.filename} "
-                f"({other.parsed.made_on}), som används nu."
+                f"Filen skapades {parsed.made_on} och är äldre än {current_book.filename} "
+                f"({current_book.parsed.made_on}), som används nu."
             )
-    previous, former = outcomes.get(year - 1), queries.in_use_to(session, book.ends_on)
-    if previous and former and previous.book_id == former.id and not book.previous_year_confirmed:
+    previous, book_in_use = (
+        outcomes.get(year - 1),
+        queries.find_book_in_use_ending_on(session, book.ends_on),
+    )
+    if (
+        previous
+        and book_in_use
+        and previous.book_id == book_in_use.id
+        and not book.previous_year_confirmed
+    ):
         yield (
-            f"Beloppen för {year - 1} kommer ur jämförelsetalen i {former.filename}, och används "
+            f"Beloppen för {year - 1} kommer ur jämförelsetalen i {book_in_use.filename}, "
+            "och används "
             "inte längre när den filen ersätts."
         )
 
@@ -228,16 +261,16 @@ def _describe_consequences(book: Book) -> Iterator[str]:
 @requires(domain.FETCH_FILE)
 def original(book_id: int) -> ViewResponse:
     """Download the original uploaded file."""
-    book = queries.book(db.session(), book_id)
+    book = queries.get_book(db.session(), book_id)
     content = zlib.decompress(db.or_404(book.packed))
     return web.download(content, filename=book.filename, media_type="application/octet-stream")
 
 
-def _did(act: Callable[..., Any], book_id: int) -> Book:
+def _run_book_service(service: Callable[..., Any], book_id: int) -> Book:
     """Run a service on a book with the submitted version, and return the book."""
-    book, form = queries.book(db.session(), book_id), VersionForm()
+    book, form = queries.get_book(db.session(), book_id), VersionForm()
     with db.transaction() as session:
-        act(session, actor=require_actor(), book=book, version=form.expected_version)
+        service(session, actor=require_actor(), book=book, version=form.expected_version)
     return book
 
 
@@ -245,7 +278,7 @@ def _did(act: Callable[..., Any], book_id: int) -> Book:
 @requires(KEEP_BOOKS)
 def use(book_id: int) -> ViewResponse:
     """Put a book into use."""
-    book = _did(services.use, book_id)
+    book = _run_book_service(services.use_book, book_id)
     day = db.or_404(book.ends_on)
     return flash_and_redirect(
         f"{capfirst(book.called)} används nu.", ".year", year=day.year, till=day
@@ -257,7 +290,7 @@ def use(book_id: int) -> ViewResponse:
 def confirm_previous_year(book_id: int) -> ViewResponse:
     """Save whether the file's comparison figures cover the whole previous year."""
     confirmed = request.form.get("confirmed") == "y"
-    _did(partial(services.confirm_previous_year, confirmed=confirmed), book_id)
+    _run_book_service(partial(services.confirm_previous_year, confirmed=confirmed), book_id)
     return flash_and_redirect("Svaret om jämförelsetalen är sparat.", ".show", book_id=book_id)
 
 
@@ -265,7 +298,7 @@ def confirm_previous_year(book_id: int) -> ViewResponse:
 @requires(KEEP_BOOKS)
 def withdraw(book_id: int) -> ViewResponse:
     """Take a book out of use."""
-    _did(services.withdraw, book_id)
+    _run_book_service(services.withdraw_book, book_id)
     return flash_and_redirect("Filen används inte längre.", ".show", book_id=book_id)
 
 
@@ -273,7 +306,7 @@ def withdraw(book_id: int) -> ViewResponse:
 @requires(KEEP_BOOKS)
 def forget(book_id: int) -> ViewResponse:
     """Delete the original file but keep its balances."""
-    _did(services.forget_file, book_id)
+    _run_book_service(services.delete_original_file, book_id)
     return flash_and_redirect(
         "Själva filen är gallrad. Saldona finns kvar.", ".show", book_id=book_id
     )
@@ -283,7 +316,9 @@ def forget(book_id: int) -> ViewResponse:
 @requires(KEEP_BOOKS)
 def remove(book_id: int) -> ViewResponse:
     """Remove a file that is not used."""
-    return flash_and_redirect(f"{_did(services.remove, book_id).filename} är borttagen.", ".index")
+    return flash_and_redirect(
+        f"{_run_book_service(services.remove_book, book_id).filename} är borttagen.", ".index"
+    )
 
 
 _YEAR = "/<int(min=2000, max=2100):year>"
@@ -297,71 +332,92 @@ class _Shown:
     others: list[outcome.BookOutcome]
 
     @classmethod
-    def of(cls, year: int) -> "_Shown":
+    def from_request(cls, year: int) -> "_Shown":
         """Select a year's outcome by the ``till`` argument, and one to compare it with."""
-        known = queries.periods(db.session(), [year - 1, year])
-        own = {str(day): one for day, one in known.items() if day.year == year}
-        found = own.get(request.args.get("till", "")) or next(reversed(own.values()), None)
-        if found is None:
+        outcomes_by_end = queries.map_outcomes_by_end_date(db.session(), [year - 1, year])
+        year_outcomes = {
+            str(day): period_outcome
+            for day, period_outcome in outcomes_by_end.items()
+            if day.year == year
+        }
+        selected = year_outcomes.get(request.args.get("till", "")) or next(
+            reversed(year_outcomes.values()), None
+        )
+        if selected is None:
             return cls([], [])
         # Compare a part-year with the same part of last year, if there is such a book.
-        before = [one for day, one in known.items() if day.year < year]
-        same = [one for one in before if one.ends_on.month == found.ends_on.month]
-        return cls([found, *(same or before)[-1:]], list(own.values()))
+        previous_outcomes = [
+            period_outcome for day, period_outcome in outcomes_by_end.items() if day.year < year
+        ]
+        same_period = [
+            period_outcome
+            for period_outcome in previous_outcomes
+            if period_outcome.ends_on.month == selected.ends_on.month
+        ]
+        return cls(
+            [selected, *(same_period or previous_outcomes)[-1:]], list(year_outcomes.values())
+        )
 
 
-def _path(endpoint: str, of: outcome.BookOutcome, **values: Any) -> str:
+def _outcome_url(endpoint: str, book_outcome: outcome.BookOutcome, **values: Any) -> str:
     """Build the URL of a year page for the period that an outcome covers."""
-    return url_for(endpoint, year=of.year, till=None if of.whole_year else of.ends_on, **values)
-
-
-def _tables(shown: _Shown) -> list[Table]:
-    session, booked = db.session(), shown.years[0]
-    tables = showing.by_line(
-        shown.years, queries.lines(session), lambda of, key: _path(".line", of, key=key)
+    return url_for(
+        endpoint,
+        year=book_outcome.year,
+        till=None if book_outcome.whole_year else book_outcome.ends_on,
+        **values,
     )
-    initiatives = ledger_queries.reconcile(session, booked).table()
-    return [*tables, *filter(None, [initiatives])]
+
+
+def _build_year_tables(selection: _Shown) -> list[Table]:
+    session, book_outcome = db.session(), selection.years[0]
+    tables = book_tables.build_statement_tables(
+        selection.years,
+        queries.load_lines(session),
+        lambda column_outcome, key: _outcome_url(".line", column_outcome, key=key),
+    )
+    initiatives_table = ledger_queries.reconcile(session, book_outcome).table()
+    return [*tables, *filter(None, [initiatives_table])]
 
 
 @pages.get(_YEAR)
 @requires(SEE_BOOKS)
 def year(year: int) -> ViewResponse:
     """Show the year line by line; ``till`` picks one of its part-year books."""
-    session, shown = db.session(), _Shown.of(year)
-    waiting = queries.waiting(session, year)
-    if not shown.years:
-        following = queries.outcome(session, year + 1)
-        source = (
-            queries.book(session, following.book_id)
-            if following and not following.compared
+    session, selection = db.session(), _Shown.from_request(year)
+    pending_book = queries.find_pending_book(session, year)
+    if not selection.years:
+        next_outcome = queries.find_outcome(session, year + 1)
+        source_book = (
+            queries.get_book(session, next_outcome.book_id)
+            if next_outcome and not next_outcome.compared
             else None
         )
         return render_template(
             "finance/books/no_year.html",
             year=year,
-            waiting=waiting,
-            unconfirmed=source if source and source.has_previous_year else None,
+            waiting=pending_book,
+            unconfirmed=source_book if source_book and source_book.has_previous_year else None,
         )
-    found = shown.years[0]
-    book = queries.book(session, found.book_id)
+    book_outcome = selection.years[0]
+    book = queries.get_book(session, book_outcome.book_id)
     return render_template(
         "finance/books/year.html",
-        found=found,
-        period=outcome.period_words(found.ends_on),
+        found=book_outcome,
+        period=outcome.format_period(book_outcome.ends_on),
         book=book,
-        waiting=waiting,
-        tables=_tables(shown),
-        breaks=[] if found.compared else queries.breaks_of(session, book),
+        waiting=pending_book,
+        tables=_build_year_tables(selection),
+        breaks=[] if book_outcome.compared else queries.list_opening_gaps_for_book(session, book),
         periods=[
             {
-                "label": outcome.period_words(one.ends_on),
-                "href": url_for(".year", year=year, till=one.ends_on),
-                "current": one is found,
+                "label": outcome.format_period(period_outcome.ends_on),
+                "href": url_for(".year", year=year, till=period_outcome.ends_on),
+                "current": period_outcome is book_outcome,
             }
-            for one in shown.others
+            for period_outcome in selection.others
         ],
-        excel=_path(".workbook", found),
+        excel=_outcome_url(".workbook", book_outcome),
     )
 
 
@@ -369,10 +425,10 @@ def year(year: int) -> ViewResponse:
 @requires(SEE_BOOKS)
 def workbook(year: int) -> ViewResponse:
     """Download the year's tables and every account's placement as an Excel file."""
-    shown = _Shown.of(year)
-    found = db.or_404(next(iter(shown.years), None))
-    title = f"Bokföring {outcome.period_words(found.ends_on)}"
-    tables = [*_tables(shown), showing.every_account(found)]
+    selection = _Shown.from_request(year)
+    book_outcome = db.or_404(next(iter(selection.years), None))
+    title = f"Bokföring {outcome.format_period(book_outcome.ends_on)}"
+    tables = [*_build_year_tables(selection), book_tables.build_posts_table(book_outcome)]
     return download_xlsx(render_workbook(title, tables), title)
 
 
@@ -380,21 +436,21 @@ def workbook(year: int) -> ViewResponse:
 @requires(SEE_BOOKS)
 def line(year: int, key: str) -> ViewResponse:
     """Show the accounts behind a line, or behind all lines of a section."""
-    found = queries.lines(db.session()).get(key.removeprefix(LINE_PREFIX))
-    if found and key not in SECTION_WORDS:
-        return _behind(
-            year, found.name, lambda one: one.line == found, equity=key == EQUITY_BROUGHT
+    book_line = queries.load_lines(db.session()).get(key.removeprefix(LINE_PREFIX))
+    if book_line and key not in SECTION_LABELS:
+        return _render_accounts_page(
+            year, book_line.name, lambda post: post.line == book_line, equity=key == EQUITY_BROUGHT
         )
-    if key not in SECTION_WORDS:
+    if key not in SECTION_LABELS:
         raise NotFound
     section = StatementSection(key)
     name = (
         "Eget kapital före årets resultat"
         if section is StatementSection.EQUITY
-        else SECTION_WORDS[section]
+        else SECTION_LABELS[section]
     )
-    return _behind(
-        year, name, lambda one: one.line.section is section, equity=key == StatementSection.EQUITY
+    return _render_accounts_page(
+        year, name, lambda post: post.line.section is section, equity=key == StatementSection.EQUITY
     )
 
 
@@ -405,7 +461,7 @@ def initiative(year: int, initiative_id: int) -> ViewResponse:
     activity = build_initiative_activity(
         initiative_queries.get_initiative(db.session(), initiative_id)
     )
-    return _behind(year, activity.name, lambda post: post.purpose == activity)
+    return _render_accounts_page(year, activity.name, lambda post: post.purpose == activity)
 
 
 @pages.get(f"{_YEAR}/projekt/<int:project_id>")
@@ -413,30 +469,36 @@ def initiative(year: int, initiative_id: int) -> ViewResponse:
 def project(year: int, project_id: int) -> ViewResponse:
     """Show the accounts behind what is booked on an own project."""
     activity = db.or_404(read_activities(db.session()).resolve(project_id, year))
-    return _behind(year, activity.name, lambda post: post.purpose == activity)
+    return _render_accounts_page(year, activity.name, lambda post: post.purpose == activity)
 
 
-def _behind(
-    year: int, name: str, wanted: Callable[[outcome.AccountPost], bool], *, equity: bool = False
+def _render_accounts_page(
+    year: int,
+    name: str,
+    include_post: Callable[[outcome.AccountPost], bool],
+    *,
+    equity: bool = False,
 ) -> ViewResponse:
-    shown = _Shown.of(year)
-    if not shown.years:
+    selection = _Shown.from_request(year)
+    if not selection.years:
         return render_template(
             "finance/books/no_year.html", year=year, waiting=None, unconfirmed=None
         )
-    found = shown.years[0]
+    book_outcome = selection.years[0]
     return render_template(
         "finance/books/behind.html",
         name=name,
-        period=outcome.period_words(found.ends_on),
-        book=queries.book(db.session(), found.book_id),
-        accounts=showing.accounts("Konton", shown.years, wanted, equity=equity),
-        back=_path(".year", found),
-        excel=_path(".workbook", found),
+        period=outcome.format_period(book_outcome.ends_on),
+        book=queries.get_book(db.session(), book_outcome.book_id),
+        accounts=book_tables.build_accounts_table(
+            "Konton", selection.years, include_post, equity=equity
+        ),
+        back=_outcome_url(".year", book_outcome),
+        excel=_outcome_url(".workbook", book_outcome),
     )
 
 
-_OVERVIEW = 5  # years
+_OVERVIEW_YEARS = 5  # years
 
 
 @pages.route("/egna-rader", methods=GET_POST)
@@ -446,17 +508,17 @@ def own_lines() -> ViewResponse:
     form = forms.LineForm()
     if form.run_on_submit(services.add_line):
         return flash_and_redirect("Raden är tillagd. Nu kan konton kopplas till den.", ".own_lines")
-    rows = queries.own_lines(db.session())
-    return form.render("finance/books/own_lines.html", rows=rows, sections=SECTION_WORDS)
+    rows = queries.list_own_lines(db.session())
+    return form.render("finance/books/own_lines.html", rows=rows, sections=SECTION_LABELS)
 
 
 @pages.route("/egna-rader/<int:line_id>", methods=GET_POST)
 @requires(KEEP_BOOKS)
 def own_line(line_id: int) -> ViewResponse:
     """Rename one of the association's own lines."""
-    row = queries.own_line(db.session(), line_id)
+    row = queries.get_own_line(db.session(), line_id)
     form = forms.NameForm(obj=row)
-    if form.run_on_submit(services.rename_line, row=row):
+    if form.run_on_submit(services.rename_line, own_line=row):
         return flash_and_redirect("Namnet är sparat.", ".own_lines")
     return form.render("finance/books/own_line.html", row=row)
 
@@ -466,7 +528,9 @@ def own_line(line_id: int) -> ViewResponse:
 def remove_line(line_id: int) -> ViewResponse:
     """Remove one of the association's own lines, if it is unused."""
     with db.transaction() as session:
-        services.remove_line(session, actor=require_actor(), row=queries.own_line(session, line_id))
+        services.remove_line(
+            session, actor=require_actor(), row=queries.get_own_line(session, line_id)
+        )
     return flash_and_redirect("Raden är borttagen.", ".own_lines")
 
 
@@ -474,12 +538,21 @@ def remove_line(line_id: int) -> ViewResponse:
 @requires(SEE_BOOKS)
 def key_figures() -> ViewResponse:
     """List the key figures of the years that a multi-year overview may need."""
-    session, this = db.session(), clock.today().year
-    booked, typed = queries.first_years(session)
-    first = min((booked or this) - _OVERVIEW + 1, typed or this, this - _OVERVIEW - 1)
-    years = queries.key_figures(session, range(this, max(first, checks.FIRST_YEAR) - 1, -1))
+    session, current_year = db.session(), clock.today().year
+    first_booked_year, first_typed_year = queries.find_first_years(session)
+    first_year = min(
+        (first_booked_year or current_year) - _OVERVIEW_YEARS + 1,
+        first_typed_year or current_year,
+        current_year - _OVERVIEW_YEARS - 1,
+    )
+    figures_by_year = queries.map_key_figures_by_year(
+        session, range(current_year, max(first_year, checks.FIRST_YEAR) - 1, -1)
+    )
     return render_template(
-        "finance/books/key_figures.html", years=years.values(), this=this, printed=showing.printed
+        "finance/books/key_figures.html",
+        years=figures_by_year.values(),
+        this=current_year,
+        printed=book_tables.kronor_cell,
     )
 
 
@@ -490,12 +563,12 @@ def type_year(year: int) -> ViewResponse:
     if not checks.FIRST_YEAR <= year <= clock.today().year:
         raise NotFound
     session = db.session()
-    row = queries.typed_year(session, year)
-    booked = queries.key_figures(session, [year])[year].booked
+    row = queries.find_typed_year(session, year)
+    is_booked = queries.map_key_figures_by_year(session, [year])[year].booked
     form = forms.TypedYearForm(obj=row, version=row.version_id if row else 0)
-    for name in services.TYPED_WORDS.keys() - {"staff"} if booked else ():
+    for name in services.KEY_FIGURE_LABELS.keys() - {"staff"} if is_booked else ():
         del form[name]
-    if form.run_on_submit(services.type_year, year=year):
+    if form.run_on_submit(services.save_key_figures, year=year):
         return flash_and_redirect(f"Nyckeltalen för {year} är sparade.", ".key_figures")
     events = audit_log.list_entries(session, row) if row else ()
-    return form.render("finance/books/type_year.html", year=year, booked=booked, events=events)
+    return form.render("finance/books/type_year.html", year=year, booked=is_booked, events=events)

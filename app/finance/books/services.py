@@ -15,9 +15,14 @@ from app.documents.files.domain import clean_filename
 from app.finance.activities.services import resolve_activity, set_direction, store_activity
 from app.finance.books import documents, domain, queries
 from app.finance.books.domain import AccountChart, BookEvent, BookState, charts, checks, outcome
-from app.finance.books.domain.lines import SECTION_WORDS, StatementSection, as_read, own_key
+from app.finance.books.domain.lines import (
+    SECTION_LABELS,
+    StatementSection,
+    custom_line_key,
+    normalize_name,
+)
 from app.finance.books.domain.parsed import ParsedFile, dimension_of
-from app.finance.books.domain.sie import LOST
+from app.finance.books.domain.sie import REPLACEMENT_CHARACTER
 from app.finance.books.models import Book, OwnLine, Placement, TypedYear
 from app.finance.budget import queries as budget_queries
 from app.funding.ledger.domain.activities import Activity
@@ -31,7 +36,7 @@ from app.kernel.text.swedish import join_words, pluralize
 
 # used instead of a line key: create an own line named after the account or object
 NEW_LINE = "new"
-TYPED_WORDS = {
+KEY_FIGURE_LABELS = {
     "income": "Verksamhetens intäkter",
     "cost": "Verksamhetens kostnader",
     "result": "Årets resultat",
@@ -42,11 +47,11 @@ TYPED_WORDS = {
 
 # Given a book's end date, returns the title of a locked document based on it, or "".
 book_users: Hook[[Session, date], str] = Hook()
-_note = audit_log.Recorder("book")
+_record_audit = audit_log.Recorder("book")
 
 
 @dataclass(frozen=True, slots=True)
-class Brought:
+class ParsedUpload:
     """An uploaded file, parsed before any transaction starts so that nobody is blocked."""
 
     filename: str
@@ -55,65 +60,85 @@ class Brought:
     packed: bytes | None
 
 
-def read(filename: str, content: bytes, *, keep: bool = True) -> Brought:
+def parse_upload(filename: str, content: bytes, *, keep: bool = True) -> ParsedUpload:
     """Parse and hash an uploaded file; raises DomainError if it is unusable."""
-    parsed = checks.to_keep(documents.read(content))
+    parsed = checks.trim_for_storage(documents.parse_books_file(content))
     packed = zlib.compress(content) if keep else None
-    return Brought(clean_filename(filename), hashlib.sha256(content).hexdigest(), parsed, packed)
+    return ParsedUpload(
+        clean_filename(filename), hashlib.sha256(content).hexdigest(), parsed, packed
+    )
 
 
-def _lock(session: Session, book: Book | None = None, version: int = 0) -> None:
+def _lock_books(session: Session, book: Book | None = None, version: int = 0) -> None:
     """Take the lock on all books, and reject a stale version of the given book."""
     counters.lock(session, "books")
-    if book is not None and queries.version(session, book.id) != version:
+    if book is not None and queries.find_book_version(session, book.id) != version:
         raise DomainError("books.changed")
 
 
-def _advance(session: Session, actor: Actor, book: Book, event: BookEvent, did: str) -> None:
-    audit_log.Transitioner(domain.BOOK)(session, actor, book, event, did, len(book.unplaced))
+def _transition_book(
+    session: Session, actor: Actor, book: Book, event: BookEvent, audit_message: str
+) -> None:
+    audit_log.Transitioner(domain.BOOK)(
+        session, actor, book, event, audit_message, len(book.unplaced)
+    )
 
 
-def add(session: Session, *, actor: Actor, brought: Brought) -> Book:
+def add_book(session: Session, *, actor: Actor, upload: ParsedUpload) -> Book:
     """Store a parsed upload as a book, or return the pending book with the same content."""
-    _lock(session)
-    known = queries.books(session)
-    same = [one for one in known if one.sha256 == brought.sha256 and one.state in domain.WAITING]
-    if same:
-        return same[0]
-    parsed = replace(brought.parsed, names=_mended(brought.parsed.names, known))
+    _lock_books(session)
+    existing_books = queries.list_books(session)
+    duplicates = [
+        existing
+        for existing in existing_books
+        if existing.sha256 == upload.sha256 and existing.state in domain.PENDING_STATES
+    ]
+    if duplicates:
+        return duplicates[0]
+    parsed = replace(upload.parsed, names=_repair_names(upload.parsed.names, existing_books))
     book = Book(
-        filename=brought.filename,
-        sha256=brought.sha256,
-        content=parsed.stored(),
-        packed=brought.packed,
+        filename=upload.filename,
+        sha256=upload.sha256,
+        content=parsed.to_json(),
+        packed=upload.packed,
         read_on=clock.today(),
         read_by=actor.name,
-        chart=_confirmed_chart(parsed, known) or charts.chart_of(parsed),
+        chart=_find_chart_of_similar_book(parsed, existing_books) or charts.detect_chart(parsed),
         dimension=next(iter(parsed.used_dimensions()), ""),
     )
-    if known and known[0].dimension in parsed.used_dimensions():
-        book.dimension = known[0].dimension
+    if existing_books and existing_books[0].dimension in parsed.used_dimensions():
+        book.dimension = existing_books[0].dimension
     session.add(book)
-    _note(session, actor, book, "read", f"läste in {book.filename}", sha256=book.sha256)
+    _record_audit(session, actor, book, "read", f"läste in {book.filename}", sha256=book.sha256)
     return book
 
 
-def _confirmed_chart(parsed: ParsedFile, known: list[Book]) -> AccountChart | None:
+def _find_chart_of_similar_book(
+    parsed: ParsedFile, existing_books: list[Book]
+) -> AccountChart | None:
     """Return the chart of a book in use with the same accounts, so placements carry over."""
-    in_use = (book for book in known if book.state is BookState.IN_USE)
-    alike = (book for book in in_use if book.parsed.chart == parsed.chart)
-    return next((book.chart for book in alike if charts.share_accounts(parsed, book.parsed)), None)
+    in_use = (book for book in existing_books if book.state is BookState.IN_USE)
+    similar_books = (book for book in in_use if book.parsed.chart == parsed.chart)
+    return next(
+        (book.chart for book in similar_books if charts.shares_most_accounts(parsed, book.parsed)),
+        None,
+    )
 
 
-def _mended(names: dict[str, str], known: list[Book]) -> dict[str, str]:
+def _repair_names(names: dict[str, str], existing_books: list[Book]) -> dict[str, str]:
     """Restore names with corrupted letters from the same names in earlier books."""
 
-    def whole(key: str, name: str) -> str:
-        pattern = re.escape(name).replace(LOST, f"[^{LOST}]")
-        earlier = (one.parsed.names.get(key, "") for one in known)
-        return next((one for one in earlier if re.fullmatch(pattern, one)), name)
+    def repair_name(key: str, name: str) -> str:
+        pattern = re.escape(name).replace(REPLACEMENT_CHARACTER, f"[^{REPLACEMENT_CHARACTER}]")
+        earlier_names = (book.parsed.names.get(key, "") for book in existing_books)
+        return next(
+            (candidate for candidate in earlier_names if re.fullmatch(pattern, candidate)), name
+        )
 
-    return {key: whole(key, name) if LOST in name else name for key, name in names.items()}
+    return {
+        key: repair_name(key, name) if REPLACEMENT_CHARACTER in name else name
+        for key, name in names.items()
+    }
 
 
 @dataclass(frozen=True, slots=True)
@@ -127,75 +152,89 @@ class Period:
     previous_year_confirmed: bool = False
 
 
-def confirm(session: Session, *, actor: Actor, book: Book, version: int, period: Period) -> None:
+def confirm_period(
+    session: Session, *, actor: Actor, book: Book, version: int, period: Period
+) -> None:
     """Save a book's period, and copy placements from the other books."""
-    _lock(session, book, version)
-    if book.state not in domain.WAITING or period.year_index not in book.parsed.years:
+    _lock_books(session, book, version)
+    if book.state not in domain.PENDING_STATES or period.year_index not in book.parsed.years:
         raise DomainError("transition.not_allowed")
-    checks.check_end(book.parsed.years[period.year_index], period.ends_on, clock.today())
+    checks.require_valid_end_date(
+        book.parsed.years[period.year_index], period.ends_on, clock.today()
+    )
     book.ends_on, book.year_index = period.ends_on, period.year_index
     book.chart, book.dimension = period.chart, period.dimension
     book.previous_year_confirmed = period.previous_year_confirmed and book.has_previous_year
     flag_modified(book, "state")
-    earlier = queries.earlier_places(session, book)
+    inherited_placements = queries.find_inherited_placements(session, book)
     for key in book.new:
-        if key in earlier:
-            _put(session, book, key, earlier[key])
-    also = ", med hela året före som jämförelsetal" if book.previous_year_confirmed else ""
-    _note(session, actor, book, "confirm", f"angav att filen är {book.called}{also}")
+        if key in inherited_placements:
+            _set_placement(session, book, key, inherited_placements[key])
+    comparison_note = (
+        ", med hela året före som jämförelsetal" if book.previous_year_confirmed else ""
+    )
+    _record_audit(
+        session, actor, book, "confirm", f"angav att filen är {book.called}{comparison_note}"
+    )
     if book.state is BookState.PLACED and book.new:
-        _advance(session, actor, book, BookEvent.REOPEN, "har fler konton eller objekt att koppla")
-    _placed_if_done(session, actor, book)
+        _transition_book(
+            session, actor, book, BookEvent.REOPEN, "har fler konton eller objekt att koppla"
+        )
+    _mark_placed_if_complete(session, actor, book)
 
 
 def confirm_previous_year(
     session: Session, *, actor: Actor, book: Book, version: int, confirmed: bool
 ) -> None:
     """Save whether a book's comparison figures cover the whole previous year."""
-    _lock(session, book, version)
+    _lock_books(session, book, version)
     if book.ends_on is None or not book.has_previous_year:
         raise DomainError("transition.not_allowed")
     year = book.ends_on.year - 1
     if not confirmed:
-        _refuse_under_document(session, _days_read_from_comparison(session, book))
+        _require_no_locked_document(session, _days_read_from_comparison(session, book))
     book.previous_year_confirmed = confirmed
     answer = "gäller" if confirmed else "inte gäller"
-    _note(session, actor, book, "confirm", f"angav att jämförelsetalen {answer} hela {year}")
+    _record_audit(
+        session, actor, book, "confirm", f"angav att jämförelsetalen {answer} hela {year}"
+    )
 
 
 def _days_read_from_comparison(session: Session, book: Book) -> list[date]:
     """Return the last day of the year before, if that year is read from this book."""
-    previous = queries.outcome(session, book.ends_on.year - 1) if book.ends_on else None
+    previous = queries.find_outcome(session, book.ends_on.year - 1) if book.ends_on else None
     return [previous.ends_on] if previous and previous.book_id == book.id else []
 
 
-def _refuse_under_document(session: Session, days: list[date]) -> None:
+def _require_no_locked_document(session: Session, days: list[date]) -> None:
     """Raise DomainError if a locked document is based on books ending on any of the days."""
     for day in days:
         for title in filter(None, book_users(session, day)):
             raise DomainError("books.under_document", title=title)
 
 
-def _put(session: Session, book: Book, key: str, place: outcome.Belonging) -> None:
-    activity_id = store_activity(session, place.activity)
-    row = next((one for one in book.placements if one.key == key), None)
+def _set_placement(
+    session: Session, book: Book, key: str, placement: outcome.LinePlacement
+) -> None:
+    activity_id = store_activity(session, placement.activity)
+    row = next((existing for existing in book.placements if existing.key == key), None)
     if row is None:
         book.placements.append(row := Placement(key=key))
-    row.line, row.activity_id = place.line, activity_id
+    row.line, row.activity_id = placement.line, activity_id
 
 
-def _placed_if_done(session: Session, actor: Actor, book: Book) -> None:
+def _mark_placed_if_complete(session: Session, actor: Actor, book: Book) -> None:
     if book.state is BookState.READ and not book.new:
-        _advance(session, actor, book, BookEvent.PLACE, f"har kopplat allt i {book.called}")
+        _transition_book(session, actor, book, BookEvent.PLACE, f"har kopplat allt i {book.called}")
 
 
-def place(
+def place_accounts(
     session: Session,
     *,
     actor: Actor,
     book: Book,
     version: int,
-    places: Mapping[str, outcome.Belonging],
+    places: Mapping[str, outcome.LinePlacement],
     everywhere: bool = False,
 ) -> list[Book]:
     """Save placements on lines and initiatives (rule PLACE); accounts without a line wait.
@@ -203,109 +242,142 @@ def place(
     ``everywhere`` applies the same changes to the other books with the same chart. The other books
     that changed are returned.
     """
-    _lock(session, book, version)
+    _lock_books(session, book, version)
     if book.ends_on is None:
         raise DomainError("books.unconfirmed")
-    before, changed = queries.read_places(session, book), {}
-    for key in book.to_place:
-        wanted = places.get(key)
-        if wanted is None or wanted == before.get(key):
+    saved_placements, changed = queries.load_placements(session, book), {}
+    for key in book.keys_to_place:
+        placement = places.get(key)
+        if placement is None or placement == saved_placements.get(key):
             continue
-        if wanted.line or dimension_of(key):
-            changed[key] = _resolve(session, actor, book, key, wanted)
-        elif key in before:
+        if placement.line or dimension_of(key):
+            changed[key] = _resolve_placement(session, actor, book, key, placement)
+        elif key in saved_placements:
             raise DomainError("books.needs_line", key=key)
-    others = [one for one in queries.books(session) if one is not book] if everywhere else []
-    _move(session, actor, book, changed)
+    other_books = (
+        [other_book for other_book in queries.list_books(session) if other_book is not book]
+        if everywhere
+        else []
+    )
+    _apply_placements(session, actor, book, changed)
     book.places_reviewed = True
     session.flush()
-    _placed_if_done(session, actor, book)
+    _mark_placed_if_complete(session, actor, book)
     return [
-        one
-        for one in others
-        if _move(session, actor, one, {k: to for k, to in changed.items() if one.shares(book, k)})
+        other_book
+        for other_book in other_books
+        if _apply_placements(
+            session,
+            actor,
+            other_book,
+            {
+                changed_key: new_placement
+                for changed_key, new_placement in changed.items()
+                if other_book.has_placed_same_account(book, changed_key)
+            },
+        )
     ]
 
 
-def _resolve(
-    session: Session, actor: Actor, book: Book, key: str, place: outcome.Belonging
-) -> outcome.Belonging:
+def _resolve_placement(
+    session: Session, actor: Actor, book: Book, key: str, placement: outcome.LinePlacement
+) -> outcome.LinePlacement:
     """Validate a chosen placement, first creating any new project or line that it names."""
-    activity = resolve_activity(session, place.activity) if place.activity else None
-    line, lines = place.line, queries.lines(session)
+    activity = resolve_activity(session, placement.activity) if placement.activity else None
+    line, lines = placement.line, queries.load_lines(session)
     if line == NEW_LINE and (section := book.own_line_section(key)):
         name = book.parsed.names[key]
         owner = activity if section is StatementSection.COST else None
-        line = next(iter(_namesakes(session, name, section)), None) or add_line(
+        line = next(iter(_list_same_name_line_keys(session, name, section)), None) or add_line(
             session, actor=actor, name=name, section=section, activity=owner
         )
-    elif line and line not in {fit.key for fit in charts.fitting(book.parsed, key, lines)}:
-        raise DomainError("books.wrong_line", key=book.parsed.called(key))
+    elif line and line not in {
+        allowed_line.key for allowed_line in charts.list_allowed_lines(book.parsed, key, lines)
+    }:
+        raise DomainError("books.wrong_line", key=book.parsed.format_label(key))
     set_direction(session, activity, line)
-    return outcome.Belonging(line, activity)
+    return outcome.LinePlacement(line, activity)
 
 
-def _move(
-    session: Session, actor: Actor, book: Book, places: Mapping[str, outcome.Belonging]
+def _apply_placements(
+    session: Session, actor: Actor, book: Book, placements: Mapping[str, outcome.LinePlacement]
 ) -> bool:
     """Save and audit the placements that differ; return whether there were any."""
-    before = queries.read_places(session, book)
-    places = {key: to for key, to in places.items() if to != before.get(key)}
-    if not places:
+    saved_placements = queries.load_placements(session, book)
+    placements = {
+        key: placement
+        for key, placement in placements.items()
+        if placement != saved_placements.get(key)
+    }
+    if not placements:
         return False
-    names = partial(queries.describe_place, known=queries.lines(session))
-    replaced = [(book.parsed.called(key), names(before[key])) for key in places if key in before]
-    for key, to in places.items():
-        _put(session, book, key, to)
+    describe = partial(queries.describe_placement, lines_by_key=queries.load_lines(session))
+    replaced = [
+        (book.parsed.format_label(key), describe(saved_placements[key]))
+        for key in placements
+        if key in saved_placements
+    ]
+    for key, placement in placements.items():
+        _set_placement(session, book, key, placement)
     flag_modified(book, "state")  # bump the version, so that open pages become stale
-    what = pluralize(len(places), book.parsed.called(next(iter(places))), "konton och objekt")
-    now = {key: names(to) for key, to in places.items()}
-    _note(session, actor, book, "placed", f"kopplade {what}", replaced=replaced, now=now)
+    subject = pluralize(
+        len(placements), book.parsed.format_label(next(iter(placements))), "konton och objekt"
+    )
+    new_labels = {key: describe(placement) for key, placement in placements.items()}
+    _record_audit(
+        session, actor, book, "placed", f"kopplade {subject}", replaced=replaced, now=new_labels
+    )
     return True
 
 
-def use(session: Session, *, actor: Actor, book: Book, version: int) -> None:
+def use_book(session: Session, *, actor: Actor, book: Book, version: int) -> None:
     """Put a book into use, replacing any other in use that ends on the same day."""
-    _lock(session, book, version)
+    _lock_books(session, book, version)
     domain.BOOK.next_state(book.state, BookEvent.USE, len(book.unplaced))
-    if former := queries.in_use_to(session, book.ends_on):
-        _advance(session, actor, former, BookEvent.REPLACE, f"ersatte filen med {book.filename}")
-    _advance(session, actor, book, BookEvent.USE, f"började använda {book.called}")
+    if replaced_book := queries.find_book_in_use_ending_on(session, book.ends_on):
+        _transition_book(
+            session, actor, replaced_book, BookEvent.REPLACE, f"ersatte filen med {book.filename}"
+        )
+    _transition_book(session, actor, book, BookEvent.USE, f"började använda {book.called}")
 
 
-def withdraw(session: Session, *, actor: Actor, book: Book, version: int) -> None:
+def withdraw_book(session: Session, *, actor: Actor, book: Book, version: int) -> None:
     """Take a book out of use. One that a locked document is based on can only be replaced."""
-    _lock(session, book, version)
+    _lock_books(session, book, version)
     days = [book.ends_on or date.min, *_days_read_from_comparison(session, book)]
-    _refuse_under_document(session, days)
-    _advance(session, actor, book, BookEvent.WITHDRAW, f"slutade använda {book.called}")
+    _require_no_locked_document(session, days)
+    _transition_book(session, actor, book, BookEvent.WITHDRAW, f"slutade använda {book.called}")
 
 
-def remove(session: Session, *, actor: Actor, book: Book, version: int) -> None:
+def remove_book(session: Session, *, actor: Actor, book: Book, version: int) -> None:
     """Remove a file that is not used and has not been replaced."""
-    _lock(session, book, version)
-    if book.state not in domain.WAITING:
+    _lock_books(session, book, version)
+    if book.state not in domain.PENDING_STATES:
         raise DomainError("transition.not_allowed")
-    _note(session, actor, book, "remove", f"tog bort filen {book.filename}", gone=True)
+    _record_audit(session, actor, book, "remove", f"tog bort filen {book.filename}", gone=True)
     session.delete(book)
 
 
-def forget_file(session: Session, *, actor: Actor, book: Book, version: int) -> None:
+def delete_original_file(session: Session, *, actor: Actor, book: Book, version: int) -> None:
     """Delete the stored original file with its vouchers, and keep the balances."""
-    _lock(session, book, version)
+    _lock_books(session, book, version)
     book.packed = None
-    _note(session, actor, book, "forget", f"gallrade filen {book.filename}; saldona finns kvar")
+    _record_audit(
+        session, actor, book, "forget", f"gallrade filen {book.filename}; saldona finns kvar"
+    )
 
 
-def _namesakes(session: Session, name: str, section: StatementSection) -> list[str]:
+def _list_same_name_line_keys(session: Session, name: str, section: StatementSection) -> list[str]:
     """Return the keys of a section's lines that have the same normalized name."""
-    lines = [one for one in queries.lines(session).values() if one.section is section]
-    return [one.key for one in lines if as_read(one.name) == as_read(name)]
+    lines = [line for line in queries.load_lines(session).values() if line.section is section]
+    return [line.key for line in lines if normalize_name(line.name) == normalize_name(name)]
 
 
-def _refuse_twice(session: Session, name: str, section: StatementSection, own: str = "") -> None:
-    _lock(session)
-    if set(_namesakes(session, name, section)) - {own}:
+def _require_unique_line_name(
+    session: Session, name: str, section: StatementSection, ignored_key: str = ""
+) -> None:
+    _lock_books(session)
+    if set(_list_same_name_line_keys(session, name, section)) - {ignored_key}:
         raise DomainError("books.line_twice", field="name")
 
 
@@ -318,57 +390,70 @@ def add_line(
     activity: Activity | None = None,
 ) -> str:
     """Add a line of the association's own to a note, and return its key."""
-    _refuse_twice(session, name, section)
+    _require_unique_line_name(session, name, section)
     row = OwnLine(name=name, section=section, activity_id=store_activity(session, activity))
     session.add(row)
-    sentence = f"lade till raden {name} under {SECTION_WORDS[section]}"
-    _note(session, actor, row, "line_added", sentence)
-    return own_key(row.id)
+    audit_message = f"lade till raden {name} under {SECTION_LABELS[section]}"
+    _record_audit(session, actor, row, "line_added", audit_message)
+    return custom_line_key(row.id)
 
 
-def rename_line(session: Session, *, actor: Actor, row: OwnLine, name: str) -> None:
+def rename_line(session: Session, *, actor: Actor, own_line: OwnLine, name: str) -> None:
     """Rename an own line, in every year."""
-    _refuse_twice(session, name, row.section, own_key(row.id))
-    if name != row.name:
-        _note(session, actor, row, "line_renamed", f"döpte om raden {row.name} till {name}")
-        row.name = name
+    _require_unique_line_name(session, name, own_line.section, custom_line_key(own_line.id))
+    if name != own_line.name:
+        _record_audit(
+            session, actor, own_line, "line_renamed", f"döpte om raden {own_line.name} till {name}"
+        )
+        own_line.name = name
 
 
 def remove_line(session: Session, *, actor: Actor, row: OwnLine) -> None:
     """Remove an own line, unless a book or a budget uses it."""
-    _lock(session)
-    key = own_key(row.id)
-    books = [one for one in queries.books(session) if key in {p.line for p in one.placements}]
-    users = [book.called for book in books]
+    _lock_books(session)
+    key = custom_line_key(row.id)
+    books = [
+        book
+        for book in queries.list_books(session)
+        if key in {placement.line for placement in book.placements}
+    ]
+    used_in = [book.called for book in books]
     if budget := budget_queries.name_budget_using_line(session, key):
-        users.append(budget)
-    if users:
-        raise DomainError("books.line_used", where=join_words(dict.fromkeys(users)))
-    _note(session, actor, row, "line_removed", f"tog bort raden {row.name}", gone=True)
+        used_in.append(budget)
+    if used_in:
+        raise DomainError("books.line_used", where=join_words(dict.fromkeys(used_in)))
+    _record_audit(session, actor, row, "line_removed", f"tog bort raden {row.name}", gone=True)
     session.delete(row)
 
 
-def type_year(
+def save_key_figures(
     session: Session, *, actor: Actor, year: int, version: int, figures: Mapping[str, int | None]
 ) -> None:
     """Save key figures that were entered by hand from an årsredovisning."""
-    _lock(session)
-    checks.check_typed(outcome.KeyFigures(year, **figures, booked=False))
-    row = queries.typed_year(session, year)
+    _lock_books(session)
+    checks.require_consistent_key_figures(outcome.KeyFigures(year, **figures, booked=False))
+    row = queries.find_typed_year(session, year)
     if row is None:
         session.add(row := TypedYear(year=year))
     texts = [
-        (name, TYPED_WORDS[name], _typed(name, mine), _typed(name, getattr(row, name)))
-        for name, mine in figures.items()
+        (
+            name,
+            KEY_FIGURE_LABELS[name],
+            _format_key_figure(name, figure),
+            _format_key_figure(name, getattr(row, name)),
+        )
+        for name, figure in figures.items()
     ]
-    if earlier := editing.save(session, row, figures, version=version, texts=texts):
-        replaced = [(label, old) for label, old in earlier["replaced"] if old]
-        _note(session, actor, row, "typed", f"registrerade nyckeltal för {year}", replaced=replaced)
+    if changes := editing.save(session, row, figures, version=version, texts=texts):
+        replaced = [(label, old) for label, old in changes["replaced"] if old]
+        _record_audit(
+            session, actor, row, "typed", f"registrerade nyckeltal för {year}", replaced=replaced
+        )
 
 
-def _typed(name: str, value: int | None) -> str:
+def _format_key_figure(name: str, figure: int | None) -> str:
     return (
-        editing.format_value(value)
-        if value is None or name == "staff"
-        else format_kronor(value, unit=False)
+        editing.format_value(figure)
+        if figure is None or name == "staff"
+        else format_kronor(figure, unit=False)
     )

@@ -23,74 +23,92 @@ def _case_number(year: BudgetYear | None) -> str:
     return year.case.number if year and year.case else ""
 
 
-def budget_paper(session: Session, row: Budget) -> WholeDocument:
+def build_budget_document(session: Session, budget: Budget) -> WholeDocument:
     """Build the document for a budget version, with secret names masked (rule O3)."""
-    plan = queries.plan_of(session, row)
-    equity = None if plan.adopted else ledger_queries.equity(session, plan)
+    plan = queries.load_plan(session, budget)
+    equity = None if plan.adopted else ledger_queries.project_equity(session, plan)
     parts: list[str | Table | None] = [
-        row.comment,
-        queries.revision(session, plan),
+        budget.comment,
+        queries.build_revision_table(session, plan),
         plan.table,
         equity.words if equity else None,
-        queries.contributions_table(session, row.year),
+        queries.build_contributions_table(session, budget.year),
     ]
     return WholeDocument(
         kind="Budget",
-        title=f"{plan.kind} {row.year}",
-        subtitle=f"med plan för {row.year + 1}–{row.year + 2}",
+        title=f"{plan.kind} {budget.year}",
+        subtitle=f"med plan för {budget.year + 1}–{budget.year + 2}",
         state=capfirst(plan.words),
-        day=row.decided_on or clock.today(),
-        case_number=_case_number(queries.budget_year(session, row.year)),
+        day=budget.decided_on or clock.today(),
+        case_number=_case_number(queries.find_budget_year(session, budget.year)),
         chapters=mask_chapters(
             [Chapter("Budget och plan", tuple(filter(None, parts)))], list_secret_names(session)
         ),
     )
 
 
-def views_paper(session: Session, year: int) -> WholeDocument:
+def build_member_views_document(session: Session, year: int) -> WholeDocument:
     """Build the document of the members' views on the budget, for the board's agenda item.
 
     It is a single chapter, so it has no front page.
     """
-    first, *own = queries.views_chapters(session, year)
-    said = (part for one in own for part in (f"**{one.heading}**", *one.parts))
+    overview, *member_chapters = queries.build_views_chapters(session, year)
+    member_parts = (
+        part for chapter in member_chapters for part in (f"**{chapter.heading}**", *chapter.parts)
+    )
     return WholeDocument(
         kind="Medlemssamråd",
         title=f"Medlemssamråd om budgeten för {year}",
         day=clock.today(),
-        case_number=_case_number(queries.budget_year(session, year)),
-        chapters=(Chapter(first.heading, (*first.parts, *said)),),
+        case_number=_case_number(queries.find_budget_year(session, year)),
+        chapters=(Chapter(overview.heading, (*overview.parts, *member_parts)),),
     )
 
 
-def request_context(
-    session: Session, found: ContributionYear, member: MemberShare, request: Request, by: str
+def build_request_context(
+    session: Session,
+    contribution_year: ContributionYear,
+    member: MemberShare,
+    request: Request,
+    contact_name: str,
 ) -> dict[str, Any]:
     """Build the MEDLEMSBIDRAG template context for one member's contribution request."""
-    every, (ore, _) = queries.standings(found), request.asked[member.member_id]
-    decided = queries.adopted_words(session, found.year)
-    head = build_letterhead(organisation.get_association(session))
+    shares, (ore, _) = (
+        queries.list_member_shares(contribution_year),
+        request.asked[member.member_id],
+    )
+    adoption_text = queries.describe_adoption(session, contribution_year.year)
+    association_details = build_letterhead(organisation.get_association(session))
     return {
-        "forbund": head,
-        "fragor": ", ".join(filter(None, [by or "Kansliet", head["telefon"], head["epost"]])),
+        "forbund": association_details,
+        "fragor": ", ".join(
+            filter(
+                None,
+                [
+                    contact_name or "Kansliet",
+                    association_details["telefon"],
+                    association_details["epost"],
+                ],
+            )
+        ),
         "dokumenttyp": "Begäran",
         "organ": "Kansliet",
         "datum": clock.today().isoformat(),
-        "dnr": found.case.number if found.case else "",
-        "rubrik": f"Begäran om medlemsbidrag för {found.year}",
+        "dnr": contribution_year.case.number if contribution_year.case else "",
+        "rubrik": f"Begäran om medlemsbidrag för {contribution_year.year}",
         "mottagare": member.name,
         "belopp": format_kronor(ore),
         "senast": format_day(request.due_on),
-        "konto": found.giro,
-        "referens": f"Medlemsbidrag {found.year}, {member.name}",
-        "beslutet": decided and f"Budget {found.year}, {decided}",
+        "konto": contribution_year.giro,
+        "referens": f"Medlemsbidrag {contribution_year.year}, {member.name}",
+        "beslutet": adoption_text and f"Budget {contribution_year.year}, {adoption_text}",
         "meddelande": parse_prose(request.message),
         "bidrag": format_kronor(member.decided),
         "tidigare": format_kronor(member.decided - member.to_request),
         "kvar": format_kronor(member.to_request - ore),
         "medlemmar": [
-            {"namn": one.name, "andel": one.share, "belopp": format_kronor(one.decided)}
-            for one in every
+            {"namn": share.name, "andel": share.share, "belopp": format_kronor(share.decided)}
+            for share in shares
         ],
-        "summa": format_kronor(sum(one.decided for one in every)),
+        "summa": format_kronor(sum(share.decided for share in shares)),
     }

@@ -9,8 +9,8 @@ from wtforms.validators import InputRequired
 
 from app.finance.books.domain.lines import BookLine
 from app.finance.budget.domain import SENTENCES, pasting, plan, sharing
-from app.finance.budget.domain.consulting import STANCE_WORDS, Answer, Stance
-from app.finance.budget.domain.sharing import BASIS_WORDS, Basis, Member, MemberShare, Request
+from app.finance.budget.domain.consulting import STANCE_LABELS, Answer, Stance
+from app.finance.budget.domain.sharing import BASIS_LABELS, Basis, Member, MemberShare, Request
 from app.funding.payments.domain import GIROS
 from app.kernel.core import clock, money
 from app.kernel.http.forms import (
@@ -30,10 +30,10 @@ from app.kernel.http.forms import (
 )
 from app.kernel.text import parsing
 
-Sent: TypeAlias = "MultiDict[str, str] | None"
-_MESSAGE, _VIEW = 2000, 10_000  # characters
-_NAME = 120
-_TWICE = "Raden ”{row}” finns redan. Skriv beloppen där, eller välj ett annat namn."
+FormData: TypeAlias = "MultiDict[str, str] | None"
+_MESSAGE_LIMIT, _LONG_TEXT_LIMIT = 2000, 10_000  # characters
+_NAME_LIMIT = 120
+_DUPLICATE_ROW_MESSAGE = "Raden ”{row}” finns redan. Skriv beloppen där, eller välj ett annat namn."
 
 
 class BudgetForm(EditForm):
@@ -43,7 +43,7 @@ class BudgetForm(EditForm):
 
     comment = PrintedTextField(
         "Kommentar till styrelsen",
-        limit=_VIEW,
+        limit=_LONG_TEXT_LIMIT,
         description="Vad budgeten bygger på, eller varför den revideras. Står i dokumentet.",
     )
     pasted = LongTextField(
@@ -59,123 +59,167 @@ class BudgetForm(EditForm):
     extra: range
     planned: Sequence[plan.BudgetItem]
 
-    def _years(self, names: Iterable[str]) -> tuple[int, ...]:
-        return tuple(self[name].data or 0 for name in names)
+    def _read_yearly_amounts(self, field_names: Iterable[str]) -> tuple[int, ...]:
+        return tuple(self[name].data or 0 for name in field_names)
 
     def typed(self) -> dict[str, Any]:
         """Return the entered amounts, reserved rows and comment; set errors on bad new rows."""
-        found = {item: self._years(map(item.field, plan.YEARS)) for item in self.items}
+        amounts = {
+            item: self._read_yearly_amounts(map(item.field, plan.YEAR_OFFSETS))
+            for item in self.items
+        }
         reserved = [item.name for item in self.planned if self[f"own-{item.key}"].data]
-        there = {_choice(item): item for item in self.items if item.name}
-        for row in (f"new-{number}" for number in self.extra):
-            years = self._years(f"{row}-{at}" for at in plan.YEARS)
-            name, line = self[f"{row}-name"], self[f"{row}-line"]
-            item = plan.BudgetItem(line.data or "", name.data or "")
-            if not any(years):
+        items_by_choice = {_choice_value(item): item for item in self.items if item.name}
+        for prefix in (f"new-{number}" for number in self.extra):
+            yearly_amounts = self._read_yearly_amounts(
+                f"{prefix}-{year_offset}" for year_offset in plan.YEAR_OFFSETS
+            )
+            name_field, line_field = self[f"{prefix}-name"], self[f"{prefix}-line"]
+            item = plan.BudgetItem(line_field.data or "", name_field.data or "")
+            if not any(yearly_amounts):
                 continue
-            if known := there.get(item.line):
-                found[known] = tuple(map(sum, zip(found[known], years, strict=True)))
+            if existing_item := items_by_choice.get(item.line):
+                amounts[existing_item] = tuple(
+                    map(sum, zip(amounts[existing_item], yearly_amounts, strict=True))
+                )
             elif not item.name:
-                name.errors = ["Skriv vad den nya raden heter."]
+                name_field.errors = ["Skriv vad den nya raden heter."]
             elif not item.line:
-                line.errors = [SENTENCES["budget.no_line"].format(row=item.name)]
-            elif any(_look_alike(item, other) for other in found):
-                name.errors = [_TWICE.format(row=item.name)]
+                line_field.errors = [SENTENCES["budget.no_line"].format(row=item.name)]
+            elif any(_have_same_label(item, other) for other in amounts):
+                name_field.errors = [_DUPLICATE_ROW_MESSAGE.format(row=item.name)]
             else:
-                found[item] = years
-                reserved += [item.name] * self[f"{row}-own"].data
-        return {"amounts": found, "reserved": reserved, "comment": self.comment.data or ""}
+                amounts[item] = yearly_amounts
+                reserved += [item.name] * self[f"{prefix}-own"].data
+        return {"amounts": amounts, "reserved": reserved, "comment": self.comment.data or ""}
 
-    def with_pasted(self, sent: MultiDict[str, str], pasted: pasting.Pasted) -> Any:
+    def merge_pasted(self, formdata: MultiDict[str, str], pasted: pasting.PastedTable) -> Any:
         """Merge pasted rows into the submitted form data; unknown names become new rows."""
-        typed, known = MultiDict(sent), pasting.names(self.items, self.lines)
-        typed["pasted"], years = "", {at for one in pasted.rows for at in one.amounts}
-        typed["stated"] = (
+        merged, items_by_name = (
+            MultiDict(formdata),
+            pasting.map_items_by_name(self.items, self.lines),
+        )
+        merged["pasted"], year_offsets = (
+            "",
+            {year_offset for pasted_row in pasted.rows for year_offset in pasted_row.amounts},
+        )
+        merged["stated"] = (
             str(pasted.result) if self.whole.data and pasted.result is not None else ""
         )
         if self.whole.data:
-            for name in (item.field(at) for item in self.items for at in years):
-                typed[name] = ""
-        free = max((at + 1 for at in self.extra if typed.get(f"new-{at}-name")), default=0)
-        sums: dict[str, int] = {}
-        rows: dict[tuple[str, bool], str] = {}
+            for name in (
+                item.field(year_offset) for item in self.items for year_offset in year_offsets
+            ):
+                merged[name] = ""
+        next_row_number = max(
+            (
+                year_offset + 1
+                for year_offset in self.extra
+                if merged.get(f"new-{year_offset}-name")
+            ),
+            default=0,
+        )
+        ore_by_field: dict[str, int] = {}
+        new_row_prefixes: dict[tuple[str, bool], str] = {}
         for row in pasted.rows:
-            item = None if row.odd else known.get(plan.folded(row.label))
-            likely = pasting.likely(row, self.items, self.lines)
-            if item is None and likely and plan.is_contribution(likely.line):
-                item = likely  # a member has one row, whatever it is called
-            if item is None and (row.label, row.odd) not in rows:
-                new = rows[row.label, row.odd] = f"new-{free}"
-                free += 1
-                typed[f"{new}-name"] = row.label
-                typed[f"{new}-line"] = _choice(likely) if likely else ""
-            for at, ore in row.amounts.items():
-                name = item.field(at) if item else f"{rows[row.label, row.odd]}-{at}"
-                sums[name] = sums.get(name, 0) + abs(ore)
-                typed[name] = money.format_kronor(sums[name], unit=False) if sums[name] else ""
-        return typed
+            item = None if row.odd else items_by_name.get(plan.fold_name(row.label))
+            guessed_item = pasting.guess_budget_item(row, self.items, self.lines)
+            if item is None and guessed_item and plan.is_contribution(guessed_item.line):
+                item = guessed_item  # a member has one row, whatever it is called
+            if item is None and (row.label, row.odd) not in new_row_prefixes:
+                prefix = new_row_prefixes[row.label, row.odd] = f"new-{next_row_number}"
+                next_row_number += 1
+                merged[f"{prefix}-name"] = row.label
+                merged[f"{prefix}-line"] = _choice_value(guessed_item) if guessed_item else ""
+            for year_offset, ore in row.amounts.items():
+                name = (
+                    item.field(year_offset)
+                    if item
+                    else f"{new_row_prefixes[row.label, row.odd]}-{year_offset}"
+                )
+                ore_by_field[name] = ore_by_field.get(name, 0) + abs(ore)
+                merged[name] = (
+                    money.format_kronor(ore_by_field[name], unit=False)
+                    if ore_by_field[name]
+                    else ""
+                )
+        return merged
 
 
-def _look_alike(item: plan.BudgetItem, other: plan.BudgetItem) -> bool:
+def _have_same_label(item: plan.BudgetItem, other: plan.BudgetItem) -> bool:
     """Say whether a reader could not tell two rows apart."""
     is_same_group = item.line == other.line or (item.is_initiative and other.is_initiative)
-    return is_same_group and plan.folded(item.name) == plan.folded(other.name)
+    return is_same_group and plan.fold_name(item.name) == plan.fold_name(other.name)
 
 
-def _choice(item: plan.BudgetItem) -> str:
+def _choice_value(item: plan.BudgetItem) -> str:
     """Return the select value for a line, or for an initiative on it."""
     return f"{item.line}:{item.key}" if item.name else item.line
 
 
-def _whole_kronor(_form: Form, field: Field) -> None:
+def _validate_whole_kronor(_form: Form, field: Field) -> None:
     if field.data and (field.data < 0 or field.data % 100):
         raise ValidationError("Skriv hela kronor utan minustecken, också för en kostnad.")
 
 
-class _Amount(MoneyField):
+class _AmountCellField(MoneyField):
     """An amount in a table. Its errors are shown above the form, so they include its label."""
 
     def post_validate(self, form: Any, validation_stopped: bool) -> None:  # noqa: ARG002, FBT001
         """Prefix each error message with the row and the year."""
-        self.errors = [f"{self.label.text}: {one}" for one in self.errors]
+        self.errors = [f"{self.label.text}: {message}" for message in self.errors]
 
 
-def _cell(label: str, ore: int = 0) -> Field:
-    return _Amount(label, [_whole_kronor], default=ore or None)
+def _build_amount_field(label: str, ore: int = 0) -> Field:
+    return _AmountCellField(label, [_validate_whole_kronor], default=ore or None)
 
 
-def budget_form(
+def build_budget_form(
     year: int,
     amounts: plan.Amounts,
     lines: Mapping[str, BookLine],
-    sent: Sent,
-    more: int,
+    formdata: FormData,
+    new_row_count: int,
     reserved: Collection[str],
     **data: Any,
 ) -> BudgetForm:
     """Build the budget form with a row for each of ``amounts``, plus empty new rows."""
-    numbers = [coerce_id(name.split("-")[1]) for name in sent or () if name.startswith("new-")]
-    extra = range(min(max(numbers, default=-1) + 1 + more, plan.MOST_ROWS))
+    submitted_numbers = [
+        coerce_id(name.split("-")[1]) for name in formdata or () if name.startswith("new-")
+    ]
+    new_row_numbers = range(
+        min(max(submitted_numbers, default=-1) + 1 + new_row_count, plan.MAX_ROWS)
+    )
     fields = {
-        item.field(at): _cell(f"{item.label(lines)} {year + at}", years[at])
+        item.field(year_offset): _build_amount_field(
+            f"{item.label(lines)} {year + year_offset}", years[year_offset]
+        )
         for item, years in amounts.items()
-        for at in plan.YEARS
+        for year_offset in plan.YEAR_OFFSETS
     }
-    choices = {"": "Välj rad"} | {key: one.name for key, one in lines.items()}
-    named = [item for item in amounts if item.is_initiative]
-    choices |= {_choice(item): f"Insatsen {item.name}" for item in named}
-    planned = [item for item in named if item.is_planned]
+    choices = {"": "Välj rad"} | {key: line.name for key, line in lines.items()}
+    initiatives = [item for item in amounts if item.is_initiative]
+    choices |= {_choice_value(item): f"Insatsen {item.name}" for item in initiatives}
+    planned = [item for item in initiatives if item.is_planned]
     for item in planned:
         fields[f"own-{item.key}"] = BooleanField(item.name, default=item.name in reserved)
-    for number in extra:
+    for number in new_row_numbers:
         fields[f"new-{number}-own"] = BooleanField("En insats utan ansökan")
-        fields[f"new-{number}-name"] = TextField(f"Namn på ny rad {number + 1}", limit=_NAME)
+        fields[f"new-{number}-name"] = TextField(f"Namn på ny rad {number + 1}", limit=_NAME_LIMIT)
         fields[f"new-{number}-line"] = SelectField("Hör till", choices=choices, default="")
         fields |= {
-            f"new-{number}-{at}": _cell(f"Ny rad {number + 1}, {year + at}") for at in plan.YEARS
+            f"new-{number}-{year_offset}": _build_amount_field(
+                f"Ny rad {number + 1}, {year + year_offset}"
+            )
+            for year_offset in plan.YEAR_OFFSETS
         }
-    form = BudgetForm.with_fields(fields, sent, **data)
-    form.items, form.lines, form.extra, form.planned = list(amounts), lines, extra, planned
+    form = BudgetForm.with_fields(fields, formdata, **data)
+    form.items, form.lines, form.extra, form.planned = (
+        list(amounts),
+        lines,
+        new_row_numbers,
+        planned,
+    )
     return form
 
 
@@ -192,7 +236,9 @@ class ForecastForm(InlineConflictForm):
         "Prognos för hela året", description="Utan minustecken. Lämna tomt, så räknar Klubba."
     )
     why = TextField(
-        "Underlag för prognosen", limit=_MESSAGE, description="Syns för styrelsen och revisorerna."
+        "Underlag för prognosen",
+        limit=_MESSAGE_LIMIT,
+        description="Syns för styrelsen och revisorerna.",
     )
 
 
@@ -207,7 +253,7 @@ class DecisionForm(VersionForm):
 
     day = DateField("Beslutsdatum", "Ange dagen då styrelsen beslutade.")
     reference = TextField(
-        "Paragraf", "Skriv var budgeten beslutades, till exempel § 45.", limit=_NAME
+        "Paragraf", "Skriv var budgeten beslutades, till exempel § 45.", limit=_NAME_LIMIT
     )
 
 
@@ -221,7 +267,7 @@ class KeyForm(InlineConflictForm):
     )
     basis = RadioField(
         "Nyckeln anges i",
-        choices={str(key): word for key, word in BASIS_WORDS.items()},
+        choices={str(key): label for key, label in BASIS_LABELS.items()},
         default=Basis.PER_CENT,
     )
     linked_prefixes = ("basis", "key-")
@@ -229,23 +275,23 @@ class KeyForm(InlineConflictForm):
 
     def keys(self) -> dict[int, int]:
         """Parse the entered keys by member id, setting errors on fields that cannot be read."""
-        found = {}
-        for member in (one for one in self.members if self[f"key-{one.id}"].data):
+        keys_by_member = {}
+        for member in (candidate for candidate in self.members if self[f"key-{candidate.id}"].data):
             field = self[f"key-{member.id}"]
             try:
-                found[member.id] = sharing.read_key(field.data, Basis(self.basis.data))
+                keys_by_member[member.id] = sharing.parse_key(field.data, Basis(self.basis.data))
             except parsing.ParseError as error:
                 field.errors = [f"{member.name}: {error}"]
-        return found
+        return keys_by_member
 
 
-def key_form(members: Sequence[Member], typed: Mapping[int, str], **data: Any) -> KeyForm:
+def build_key_form(members: Sequence[Member], key_texts: Mapping[int, str], **data: Any) -> KeyForm:
     """Return the form with a field for each member that needs a key."""
     fields = {
-        f"key-{one.id}": TextField(
-            one.name, f"Skriv nyckeltalet för {one.name}.", default=typed.get(one.id)
+        f"key-{member.id}": TextField(
+            member.name, f"Skriv nyckeltalet för {member.name}.", default=key_texts.get(member.id)
         )
-        for one in members
+        for member in members
     }
     return KeyForm.with_fields(fields | {"members": members}, **data)
 
@@ -254,29 +300,35 @@ class RequestForm(VersionForm):
     """The amount requested from each member, the due date and the account."""
 
     due_on = DateField("Sista dag att betala", "Ange sista dag att betala.")
-    giro_kind = RadioField("Förbundets konto", choices={one: one for one in GIROS})
-    giro = TextField("Kontonummer", "Skriv förbundets bankgiro eller plusgiro.", limit=_NAME)
-    message = PrintedTextField("Egen text i begäran", limit=_MESSAGE)
+    giro_kind = RadioField(
+        "Förbundets konto", choices={giro_kind: giro_kind for giro_kind in GIROS}
+    )
+    giro = TextField("Kontonummer", "Skriv förbundets bankgiro eller plusgiro.", limit=_NAME_LIMIT)
+    message = PrintedTextField("Egen text i begäran", limit=_MESSAGE_LIMIT)
 
-    def asking(self, standings: Iterable[MemberShare]) -> Request:
+    def build_request(self, shares: Iterable[MemberShare]) -> Request:
         """Build the payment request, leaving out members without an amount."""
-        asked = {
-            one.member_id: (ore, self[f"email-{one.member_id}"].data or "")
-            for one in standings
-            if (ore := self[f"ore-{one.member_id}"].data)
+        amounts_by_member = {
+            share.member_id: (ore, self[f"email-{share.member_id}"].data or "")
+            for share in shares
+            if (ore := self[f"ore-{share.member_id}"].data)
         }
         account = self.giro_kind.data, self.giro.data or ""
-        return Request(asked, self.due_on.data, *account, self.message.data or "")
+        return Request(amounts_by_member, self.due_on.data, *account, self.message.data or "")
 
 
-def request_form(
-    standings: Iterable[MemberShare], emails: Mapping[int, str], parts: int, **data: Any
+def build_request_form(
+    shares: Iterable[MemberShare], emails: Mapping[int, str], instalment_count: int, **data: Any
 ) -> RequestForm:
     """Build the request form, prefilled with each member's next instalment."""
     fields: dict[str, Field] = {}
-    for one in standings:
-        fields[f"ore-{one.member_id}"] = MoneyField("Belopp", default=one.part(parts) or None)
-        fields[f"email-{one.member_id}"] = EmailField("E-post", default=emails.get(one.member_id))
+    for share in shares:
+        fields[f"ore-{share.member_id}"] = MoneyField(
+            "Belopp", default=share.next_instalment(instalment_count) or None
+        )
+        fields[f"email-{share.member_id}"] = EmailField(
+            "E-post", default=emails.get(share.member_id)
+        )
     return RequestForm.with_fields(fields, **data)
 
 
@@ -301,7 +353,7 @@ class SendOutForm(ConfirmForm):
     due_on = DateField("Sista dag att svara", "Ange sista dag att svara.")
     message = LongTextField(
         "Meddelande till medlemmarna",
-        limit=_MESSAGE,
+        limit=_MESSAGE_LIMIT,
         description="Till exempel tid och plats, om ni också träffas.",
     )
     members: Sequence[Member]
@@ -309,14 +361,19 @@ class SendOutForm(ConfirmForm):
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The form's values, with the e-mail addresses collected by member id."""
-        found = super().service_kwargs
-        emails = {one.id: found.pop(f"email-{one.id}") for one in self.members}
-        return found | {"emails": emails}
+        kwargs = super().service_kwargs
+        emails = {member.id: kwargs.pop(f"email-{member.id}") for member in self.members}
+        return kwargs | {"emails": emails}
 
 
-def send_out_form(members: Iterable[Member], emails: Mapping[int, str], **data: Any) -> SendOutForm:
+def build_send_out_form(
+    members: Iterable[Member], emails: Mapping[int, str], **data: Any
+) -> SendOutForm:
     """Build the form with an e-mail field for each member."""
-    fields = {f"email-{m.id}": EmailField(m.name, default=emails.get(m.id)) for m in members}
+    fields = {
+        f"email-{member.id}": EmailField(member.name, default=emails.get(member.id))
+        for member in members
+    }
     return SendOutForm.with_fields(fields | {"members": members}, **data)
 
 
@@ -332,13 +389,15 @@ class AnswerForm(InlineConflictForm):
     stance = RadioField(
         "Svar",
         [InputRequired("Välj ett svar.")],
-        choices={str(key): word for key, word in STANCE_WORDS.items()},
+        choices={str(key): label for key, label in STANCE_LABELS.items()},
     )
     text = LongTextField(
-        "Synpunkter", limit=_VIEW, description="Svaret går till styrelsen och är allmän handling."
+        "Synpunkter",
+        limit=_LONG_TEXT_LIMIT,
+        description="Svaret går till styrelsen och är allmän handling.",
     )
     answered_by = TextField(
-        "Namn och befattning", "Skriv vem som svarar för medlemmen.", limit=_NAME
+        "Namn och befattning", "Skriv vem som svarar för medlemmen.", limit=_NAME_LIMIT
     )
 
     @property

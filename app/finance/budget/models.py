@@ -14,7 +14,7 @@ from app.association.register.models import Case
 from app.documents.files.models import FileVersion
 from app.finance.budget.domain.consulting import Answer, Stance
 from app.finance.budget.domain.plan import STATE_TAGS, BudgetState
-from app.finance.budget.domain.sharing import ENTRY_WORDS, Basis, EntryKind
+from app.finance.budget.domain.sharing import ENTRY_LABELS, Basis, EntryKind
 from app.kernel.database.append_only import DRIVERS, append_only, reject_when
 from app.kernel.database.db import Base, enum_check
 
@@ -159,9 +159,9 @@ class Contribution(Base):
         """The decided amount: the member's own if it has one, otherwise the key's."""
         return self.by_key_ore if self.own_ore is None else self.own_ore
 
-    def standing(self, kind: EntryKind) -> list[ContributionEntry]:
+    def list_active_entries(self, kind: EntryKind) -> list[ContributionEntry]:
         """Return the requests or the payments, excluding voided ones."""
-        return [one for one in self.entries if one.kind is kind and not one.struck_on]
+        return [entry for entry in self.entries if entry.kind is kind and not entry.struck_on]
 
 
 class ContributionEntry(Base):
@@ -185,7 +185,7 @@ class ContributionEntry(Base):
     @property
     def name(self) -> str:
         """The label of the entry's kind."""
-        return ENTRY_WORDS[self.kind]
+        return ENTRY_LABELS[self.kind]
 
 
 class Consultation(Base):

@@ -16,7 +16,7 @@ from app.finance.activities.queries import read_activities
 from app.finance.books import queries as books
 from app.finance.books.models import Book
 from app.finance.budget import models
-from app.finance.budget.domain import FIRST_YEAR, YEARS_AHEAD, consulting, sharing, weighing
+from app.finance.budget.domain import FIRST_YEAR, YEARS_AHEAD, analysis, consulting, sharing
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
 from app.finance.budget.domain.sharing import EntryKind, Member, MemberShare
 from app.finance.budget.models import (
@@ -38,48 +38,57 @@ from app.meetings.agenda import queries as agenda_queries
 R = TypeVar("R")
 
 
-def known_year(year: int) -> int:
+def require_budget_year(year: int) -> int:
     """Return the year if it can have a budget; otherwise raise NotFound."""
     if not FIRST_YEAR <= year <= clock.today().year + YEARS_AHEAD:
         raise NotFound("Det går inte att skapa en budget för det året.")
     return year
 
 
-def years(session: Session, *also: int) -> list[int]:
+def list_years(session: Session, *extra_years: int) -> list[int]:
     """List the years with data and those around the current year, latest first."""
-    this = clock.today().year
-    found = {*db.fetch_rows(session, _years()).scalars(), this - 1, this, this + 1, *also}
-    return sorted((one for one in found if FIRST_YEAR <= one <= this + YEARS_AHEAD), reverse=True)
+    current_year = clock.today().year
+    candidates = {
+        *db.fetch_rows(session, _select_years_with_data()).scalars(),
+        current_year - 1,
+        current_year,
+        current_year + 1,
+        *extra_years,
+    }
+    return sorted(
+        (year for year in candidates if FIRST_YEAR <= year <= current_year + YEARS_AHEAD),
+        reverse=True,
+    )
 
 
 @db.prepared
-def _years() -> db.Statement:
+def _select_years_with_data() -> db.Statement:
     granted = select_granted_years()
     booked = select(cast(extract("year", Book.ends_on), Integer)).where(Book.ends_on.is_not(None))
     return union(select(Budget.year), select(ContributionYear.year), granted, booked)
 
 
 @db.prepared
-def _of_year(kind: Any, *, year: int) -> db.Statement:
+def _select_rows_for_year(model: Any, *, year: int) -> db.Statement:
     """Select a model's rows for a year, with their children, in one statement."""
     entries = joinedload(ContributionYear.contributions).joinedload(Contribution.entries)
-    parts = {Budget: [joinedload(Budget.lines)], ContributionYear: [entries]}
-    return select(kind).filter_by(year=year).options(*parts.get(kind, ()))
+    load_options = {Budget: [joinedload(Budget.lines)], ContributionYear: [entries]}
+    return select(model).filter_by(year=year).options(*load_options.get(model, ()))
 
 
-def _rows(session: Session, kind: type[R], year: int) -> Sequence[R]:
-    def ask() -> Sequence[R]:
-        return db.execute(session, _of_year(kind, year=year)).scalars().unique().all()
+def _load_rows_for_year(session: Session, model: type[R], year: int) -> Sequence[R]:
+    def load() -> Sequence[R]:
+        return db.execute(session, _select_rows_for_year(model, year=year)).scalars().unique().all()
 
-    return db.memoize(session, f"{kind.__name__} {year}", ask)
+    return db.memoize(session, f"{model.__name__} {year}", load)
 
 
-def budget_year(session: Session, year: int) -> BudgetYear | None:
+def find_budget_year(session: Session, year: int) -> BudgetYear | None:
     """Return a year's ``BudgetYear``, or None if no budget has been started."""
-    return next(iter(_rows(session, BudgetYear, year)), None)
+    return next(iter(_load_rows_for_year(session, BudgetYear, year)), None)
 
 
-def year_of_case(session: Session, case_id: int) -> BudgetYear | None:
+def find_budget_year_by_case(session: Session, case_id: int) -> BudgetYear | None:
     """Return the year whose budget a case is about."""
     return session.scalar(select(BudgetYear).filter_by(case_id=case_id))
 
@@ -97,99 +106,119 @@ def select_budget_cases() -> Select[*tuple[int | None]]:
     return select(BudgetYear.case_id)
 
 
-def versions(session: Session, year: int) -> Sequence[Budget]:
+def list_versions(session: Session, year: int) -> Sequence[Budget]:
     """Return a year's versions, the latest first; only the latest can be open."""
-    return sorted(_rows(session, Budget, year), key=lambda one: -one.number)
+    return sorted(_load_rows_for_year(session, Budget, year), key=lambda budget: -budget.number)
 
 
-def version(session: Session, year: int, number: int) -> Budget:
+def get_version(session: Session, year: int, number: int) -> Budget:
     """Return one version; raises NotFound."""
-    return db.or_404(next((one for one in versions(session, year) if one.number == number), None))
+    return db.or_404(
+        next((budget for budget in list_versions(session, year) if budget.number == number), None)
+    )
 
 
-def open_version(session: Session, year: int) -> Budget | None:
+def find_open_version(session: Session, year: int) -> Budget | None:
     """Return the version that is not yet adopted."""
-    return next((one for one in versions(session, year) if not one.decided_on), None)
+    return next((budget for budget in list_versions(session, year) if not budget.decided_on), None)
 
 
-def adopted(session: Session, year: int, *, by: date = date.max) -> Budget | None:
+def find_adopted_version(session: Session, year: int, *, by: date = date.max) -> Budget | None:
     """Return the latest adopted version, or the latest that was adopted by a given day."""
-    every = versions(session, year)
-    return next((one for one in every if one.decided_on and one.decided_on <= by), None)
+    budgets = list_versions(session, year)
+    return next(
+        (budget for budget in budgets if budget.decided_on and budget.decided_on <= by), None
+    )
 
 
-def latest_until(session: Session, year: int) -> Budget | None:
+def find_latest_adopted_until(session: Session, year: int) -> Budget | None:
     """Return the adopted version for a year, or else for the nearest earlier year."""
-    asked = select(Budget).where(Budget.year <= year).filter_by(state=BudgetState.ADOPTED)
-    return session.scalar(asked.order_by(Budget.year.desc(), Budget.number.desc()).limit(1))
+    statement = select(Budget).where(Budget.year <= year).filter_by(state=BudgetState.ADOPTED)
+    return session.scalar(statement.order_by(Budget.year.desc(), Budget.number.desc()).limit(1))
 
 
-def plan_of(session: Session, row: Budget) -> BudgetPlan:
+def load_plan(session: Session, budget: Budget) -> BudgetPlan:
     """Convert a stored budget version to a ``BudgetPlan``."""
-    activities, lines, amounts = read_activities(session), books.lines(session), {}
-    for line in row.lines:
-        own, joined = (
+    activities, lines, amounts = read_activities(session), books.load_lines(session), {}
+    for line in budget.lines:
+        activity, resolved = (
             activities.get(line.activity_id),
-            activities.resolve(line.activity_id, row.year),
+            activities.resolve(line.activity_id, budget.year),
         )
-        item = BudgetItem(line.line, line.name, own, None if joined == own else joined)
+        item = BudgetItem(
+            line.line, line.name, activity, None if resolved == activity else resolved
+        )
         amounts[item] = (line.ore, line.next_ore, line.last_ore)
-    head = row.id, row.year, row.number, row.state, row.reference, row.decided_on
+    version_fields = (
+        budget.id,
+        budget.year,
+        budget.number,
+        budget.state,
+        budget.reference,
+        budget.decided_on,
+    )
     return BudgetPlan(
-        *head, amounts, lines, row.reserved, books.find_line_activities(lines, activities, row.year)
+        *version_fields,
+        amounts,
+        lines,
+        budget.reserved,
+        books.find_line_activities(lines, activities, budget.year),
     )
 
 
 @db.prepared
-def _own_forecasts(*, years: Sequence[int]) -> db.Statement:
+def _select_own_forecasts(*, years: Sequence[int]) -> db.Statement:
     forecast = models.OwnForecast
     return select(forecast).where(forecast.year.in_(years)).order_by(forecast.id)
 
 
-def own_forecasts(session: Session, *years: int) -> Sequence[models.OwnForecast]:
+def list_own_forecasts(session: Session, *years: int) -> Sequence[models.OwnForecast]:
     """Return the office's forecasts for some years, oldest first."""
-    return db.execute(session, _own_forecasts(years=years)).scalars().all()
+    return db.execute(session, _select_own_forecasts(years=years)).scalars().all()
 
 
-def plan(session: Session, year: int, *, newest: bool = False) -> BudgetPlan | None:
+def find_plan(session: Session, year: int, *, newest: bool = False) -> BudgetPlan | None:
     """Return a year's adopted plan, else its draft; ``newest`` prefers the draft."""
-    every = versions(session, year)
-    held = [one for one in every if newest or one.state is BudgetState.ADOPTED]
-    return plan_of(session, (held or every)[0]) if every else None
+    budgets = list_versions(session, year)
+    preferred = [budget for budget in budgets if newest or budget.state is BudgetState.ADOPTED]
+    return load_plan(session, (preferred or budgets)[0]) if budgets else None
 
 
-def revision(session: Session, found: BudgetPlan) -> Table | None:
+def build_revision_table(session: Session, budget_plan: BudgetPlan) -> Table | None:
     """Build the table of changes from the previous version; None for the first version."""
-    if found.number == 1:
+    if budget_plan.number == 1:
         return None
-    return weighing.changes(plan_of(session, version(session, found.year, found.number - 1)), found)
+    return analysis.build_revision_table(
+        load_plan(session, get_version(session, budget_plan.year, budget_plan.number - 1)),
+        budget_plan,
+    )
 
 
-def adopted_words(session: Session, year: int) -> str:
+def describe_adoption(session: Session, year: int) -> str:
     """Return the § and date that adopted a year's budget and frame, or "" (rule FRAME)."""
-    row = adopted(session, year)
-    return f"{row.reference}, {row.decided_on}" if row else ""
+    budget = find_adopted_version(session, year)
+    return f"{budget.reference}, {budget.decided_on}" if budget else ""
 
 
 def name_budget_using_line(session: Session, key: str) -> str:
     """Return the name of a budget that uses a report line, or "" if none does."""
-    planned = select(Budget.year).join(models.BudgetLine).where(models.BudgetLine.line == key)
+    budget_years = select(Budget.year).join(models.BudgetLine).where(models.BudgetLine.line == key)
     year = min(
-        session.scalars(union(planned, select(models.OwnForecast.year).filter_by(line=key))),
+        session.scalars(union(budget_years, select(models.OwnForecast.year).filter_by(line=key))),
         default=0,
     )
     return f"budgeten för {year}" if year else ""
 
 
-def board_meetings(session: Session) -> list[MeetingAhead]:
+def list_open_board_meetings(session: Session) -> list[MeetingAhead]:
     """Return the board's meetings whose agenda can still be written, the nearest first."""
-    board = organisation.get_board(session).id
-    ahead = agenda_queries.list_meetings_ahead(session, clock.today())
-    return [meeting for meeting in ahead if meeting.body_id == board]
+    board_id = organisation.get_board(session).id
+    upcoming = agenda_queries.list_meetings_ahead(session, clock.today())
+    return [meeting for meeting in upcoming if meeting.body_id == board_id]
 
 
 @dataclass(frozen=True, slots=True)
-class Waiting:
+class PendingMatter:
     """A § that the office must interpret, or a member with an overdue payment."""
 
     year: int
@@ -197,17 +226,17 @@ class Waiting:
     member_id: int | None
 
 
-def waiting(session: Session, today: date) -> list[Waiting]:
+def list_pending_matters(session: Session, today: date) -> list[PendingMatter]:
     """List uninterpreted § and overdue members.
 
     One statement is used, since the overview queries every package.
     """
-    return db.fetch_all(session, Waiting, _waiting(today=today))
+    return db.fetch_all(session, PendingMatter, _select_pending_matters(today=today))
 
 
 @db.prepared
-def _waiting(*, today: date) -> db.Statement:
-    entry, heard = models.ContributionEntry, Budget.heard["reference"].as_string()
+def _select_pending_matters(*, today: date) -> db.Statement:
+    entry, paragraph_reference = models.ContributionEntry, Budget.heard["reference"].as_string()
     owed = case(
         (entry.kind == EntryKind.RECEIVED, -entry.ore), (entry.due_on < today, entry.ore), else_=0
     )
@@ -220,128 +249,167 @@ def _waiting(*, today: date) -> db.Statement:
         .group_by(ContributionYear.year, MemberOrganisation.name, Contribution.member_id)
         .having(func.sum(owed) > 0)
     )
-    unstated = select(Budget.year, heard, null()).where(heard.is_not(None))
+    unstated = select(Budget.year, paragraph_reference, null()).where(
+        paragraph_reference.is_not(None)
+    )
     return union_all(late, unstated).order_by("year", "name")
 
 
-def members(session: Session, year: int) -> list[Member]:
+def list_members(session: Session, year: int) -> list[Member]:
     """Return the association's members on 1 January of a year."""
-    found = organisation.list_members(session, date(year, 1, 1))
-    return [_member(member) for member in found]
+    organisations = organisation.list_members(session, date(year, 1, 1))
+    return [_to_member(member) for member in organisations]
 
 
-def _member(row: MemberOrganisation) -> Member:
+def _to_member(row: MemberOrganisation) -> Member:
     return Member(row.id, row.name, row.party_type, row.outside_region)
 
 
-def contribution_year(session: Session, year: int) -> ContributionYear | None:
+def find_contribution_year(session: Session, year: int) -> ContributionYear | None:
     """Return a year's contributions, once they have been shared out."""
-    return next(iter(_rows(session, ContributionYear, year)), None)
+    return next(iter(_load_rows_for_year(session, ContributionYear, year)), None)
 
 
-def nearest_contributions(session: Session, year: int) -> ContributionYear | None:
+def find_nearest_contribution_year(session: Session, year: int) -> ContributionYear | None:
     """Return a year's contributions, or else those of the nearest year: a key seldom changes."""
     order = (func.abs(ContributionYear.year - year), ContributionYear.year)
     return session.scalar(select(ContributionYear).order_by(*order).limit(1))
 
 
-def contribution(found: ContributionYear, member_id: int) -> Contribution:
+def get_contribution(contribution_year: ContributionYear, member_id: int) -> Contribution:
     """Return one member's contribution; raises NotFound."""
-    return db.or_404(next((c for c in found.contributions if c.member_id == member_id), None))
-
-
-def standing(found: ContributionYear, row: Contribution) -> MemberShare:
-    """Summarize a member's contribution: decided, requested and received."""
-    member = _member(row.member)
-    payers = [_member(other.member) for other in found.contributions if other.by_key_ore]
-    asked = row.standing(EntryKind.REQUESTED)
-    return MemberShare(
-        member_id=member.id,
-        name=member.name,
-        share=sharing.share_words(member, row.key, found.basis, payers),
-        by_key=row.by_key_ore,
-        decided=row.ore,
-        received=sum(one.ore for one in row.standing(EntryKind.RECEIVED)),
-        line=member.line,
-        requests=tuple((one.due_on or one.dated, one.ore) for one in asked),
+    return db.or_404(
+        next(
+            (
+                candidate
+                for candidate in contribution_year.contributions
+                if candidate.member_id == member_id
+            ),
+            None,
+        )
     )
 
 
-def standings(found: ContributionYear | None) -> list[MemberShare]:
+def build_member_share(
+    contribution_year: ContributionYear, contribution: Contribution
+) -> MemberShare:
+    """Summarize a member's contribution: decided, requested and received."""
+    member = _to_member(contribution.member)
+    payers = [
+        _to_member(other.member) for other in contribution_year.contributions if other.by_key_ore
+    ]
+    requests = contribution.list_active_entries(EntryKind.REQUESTED)
+    return MemberShare(
+        member_id=member.id,
+        name=member.name,
+        share=sharing.describe_share(member, contribution.key, contribution_year.basis, payers),
+        by_key=contribution.by_key_ore,
+        decided=contribution.ore,
+        received=sum(entry.ore for entry in contribution.list_active_entries(EntryKind.RECEIVED)),
+        line=member.line,
+        requests=tuple((entry.due_on or entry.dated, entry.ore) for entry in requests),
+    )
+
+
+def list_member_shares(contribution_year: ContributionYear | None) -> list[MemberShare]:
     """Summarize the contribution of every member who pays."""
-    if found is None:
+    if contribution_year is None:
         return []
-    paying = [one for one in found.contributions if one.by_key_ore or one.ore]
-    return [standing(found, one) for one in paying]
+    paying = [
+        contribution
+        for contribution in contribution_year.contributions
+        if contribution.by_key_ore or contribution.ore
+    ]
+    return [build_member_share(contribution_year, contribution) for contribution in paying]
 
 
-def contributions(session: Session, year: int) -> list[MemberShare]:
+def list_shares_for_year(session: Session, year: int) -> list[MemberShare]:
     """Return a year's contributions: decided, requested and received, by member."""
-    return standings(contribution_year(session, year))
+    return list_member_shares(find_contribution_year(session, year))
 
 
-def decided_by_line(session: Session, year: int) -> dict[str, int]:
+def sum_decided_by_line(session: Session, year: int) -> dict[str, int]:
     """Sum the members' decided contributions by line key."""
-    return sum_by_key((one.line, one.decided) for one in contributions(session, year))
+    return sum_by_key((share.line, share.decided) for share in list_shares_for_year(session, year))
 
 
-def contributions_table(session: Session, year: int) -> Table | None:
+def build_contributions_table(session: Session, year: int) -> Table | None:
     """Return what each member is to pay, for a document."""
-    found = contributions(session, year)
-    return sharing.table(year, found, money=False) if found else None
+    shares = list_shares_for_year(session, year)
+    return sharing.build_contributions_table(year, shares, money=False) if shares else None
 
 
-def addresses(session: Session, *, money: bool = False) -> dict[int, str]:
+def map_emails_by_member(session: Session, *, money: bool = False) -> dict[int, str]:
     """Map member id to the last e-mail address used, preferring the same kind of matter."""
-    found: dict[int, str] = {}
-    for kind in (models.MemberView, Contribution) if money else (Contribution, models.MemberView):
-        asked = select(kind.member_id, kind.email).where(kind.email != "").order_by(kind.id)
-        found |= {row.member_id: row.email for row in session.execute(asked)}
-    return found
+    emails: dict[int, str] = {}
+    for model in (models.MemberView, Contribution) if money else (Contribution, models.MemberView):
+        statement = select(model.member_id, model.email).where(model.email != "").order_by(model.id)
+        emails |= {row.member_id: row.email for row in session.execute(statement)}
+    return emails
 
 
-def consultation(session: Session, year: int) -> Consultation | None:
+def find_consultation(session: Session, year: int) -> Consultation | None:
     """Return the samråd about a year's budget."""
-    return next(iter(_rows(session, Consultation, year)), None)
+    return next(iter(_load_rows_for_year(session, Consultation, year)), None)
 
 
-def consulted_plan(session: Session, found: Consultation) -> BudgetPlan:
+def load_consulted_plan(session: Session, consultation: Consultation) -> BudgetPlan:
     """Return the budget proposal as it was sent to the members."""
     amounts = {
         BudgetItem(
-            line, name, build_funded_activity(name, initiative_id=key) if key else None
+            line,
+            name,
+            build_funded_activity(name, initiative_id=initiative_id) if initiative_id else None,
         ): tuple(years)
-        for line, name, key, *years in found.amounts
+        for line, name, initiative_id, *years in consultation.amounts
     }
-    row, lines = session.get_one(Budget, found.budget_id), books.lines(session)
-    return BudgetPlan(row.id, row.year, row.number, BudgetState.DRAFT, "", None, amounts, lines)
+    budget, lines = session.get_one(Budget, consultation.budget_id), books.load_lines(session)
+    return BudgetPlan(
+        budget.id, budget.year, budget.number, BudgetState.DRAFT, "", None, amounts, lines
+    )
 
 
-def view(found: Consultation, member_id: int) -> models.MemberView:
+def get_member_view(consultation: Consultation, member_id: int) -> models.MemberView:
     """Return a member's answer row in a samråd; raises NotFound."""
-    return db.or_404(next((one for one in found.views if one.member_id == member_id), None))
+    return db.or_404(
+        next(
+            (
+                member_view
+                for member_view in consultation.views
+                if member_view.member_id == member_id
+            ),
+            None,
+        )
+    )
 
 
-def view_by_link(session: Session, token: str) -> models.MemberView:
+def get_member_view_by_token(session: Session, token: str) -> models.MemberView:
     """Return the answer row that a link token opens; raises NotFound."""
-    found = session.scalar(select(models.MemberView).filter_by(token_hash=hash_token(token)))
-    if found is None:
+    member_view = session.scalar(select(models.MemberView).filter_by(token_hash=hash_token(token)))
+    if member_view is None:
         raise NotFound(
             "Länken gäller inte. Använd den i det senaste e-postmeddelandet, eller fråga kansliet."
         )
-    return found
+    return member_view
 
 
-def views_chapters(session: Session, year: int) -> list[Chapter]:
+def build_views_chapters(session: Session, year: int) -> list[Chapter]:
     """Return the members' views on a year's budget as an annex; nothing without a samråd."""
-    found = consultation(session, year)
-    if found is None:
+    consultation = find_consultation(session, year)
+    if consultation is None:
         return []
-    said = [(one.member.name, one.answer) for one in found.views]
-    return consulting.chapters(year, found.sent_on, said, since_consulted(session, found))
+    answers = [(member_view.member.name, member_view.answer) for member_view in consultation.views]
+    return consulting.build_annex_chapters(
+        year,
+        consultation.sent_on,
+        answers,
+        describe_changes_since_consultation(session, consultation),
+    )
 
 
-def since_consulted(session: Session, found: Consultation) -> str:
+def describe_changes_since_consultation(session: Session, consultation: Consultation) -> str:
     """Return a notice if the budget changed after it was sent to the members, or ""."""
-    now = plan_of(session, session.get_one(Budget, found.budget_id))
-    return consulting.changes(consulted_plan(session, found), now)
+    current_plan = load_plan(session, session.get_one(Budget, consultation.budget_id))
+    return consulting.describe_budget_changes(
+        load_consulted_plan(session, consultation), current_plan
+    )

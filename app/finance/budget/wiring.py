@@ -12,7 +12,7 @@ from app.kernel.core.hooks import tasks
 from app.kernel.http import menu
 from app.meetings.agenda.queries import budget_cases
 
-_PLACES = (
+_MENU_ITEMS = (
     ("Budgetuppföljning", "outlook", 36, ()),
     ("Budget", "budget", 37, ("consultation.",)),
     ("Medlemsbidrag", "contributions", 38, ()),
@@ -21,15 +21,15 @@ _PLACES = (
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
-    for part in (routes, versions, contributions, consulting):
-        app.register_blueprint(part.pages)
-    budgeted.subscribe(queries.adopted_words)
+    for module in (routes, versions, contributions, consulting):
+        app.register_blueprint(module.pages)
+    budgeted.subscribe(queries.describe_adoption)
     matter_of_case.subscribe(matter.find_budget_matter)
-    matters_waiting.subscribe(matter.list_waiting)
+    matters_waiting.subscribe(matter.list_waiting_matters)
     budget_cases.subscribe(queries.select_budget_cases)
-    tasks.subscribe(versions.tasks)
-    case_panels.subscribe(versions.case_panel)
-    for label, name, order, more in _PLACES:
+    tasks.subscribe(versions.list_budget_tasks)
+    case_panels.subscribe(versions.build_case_panel)
+    for label, name, order, extra_prefixes in _MENU_ITEMS:
         menu.add_item(
             app,
             "Ekonomi",
@@ -38,5 +38,5 @@ def init_app(app: Flask) -> None:
             order=order,
             permission=domain.SEE_BUDGET,
             lists=(f"{name}.year",),
-            covers=(f"{name}.", *more),
+            covers=(f"{name}.", *extra_prefixes),
         )

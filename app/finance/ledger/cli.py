@@ -34,12 +34,12 @@ def command(year: int, as_of: datetime | None, *, as_json: bool) -> None:
         ledger = queries.read_ledger(session, year, as_of.date() if as_of else None)
     day = ledger.as_of or clock.today()
     if as_json:
-        click.echo(json.dumps(_as_json(ledger, year, day), ensure_ascii=False, indent=2))
+        click.echo(json.dumps(_ledger_as_json(ledger, year, day), ensure_ascii=False, indent=2))
     else:
-        click.echo("\n".join(_as_text(ledger, year, day)))
+        click.echo("\n".join(_format_ledger_lines(ledger, year, day)))
 
 
-def _as_json(ledger: Ledger, year: int, day: date) -> dict[str, Any]:
+def _ledger_as_json(ledger: Ledger, year: int, day: date) -> dict[str, Any]:
     activities = [
         {
             "name": activity.name,
@@ -52,7 +52,7 @@ def _as_json(ledger: Ledger, year: int, day: date) -> dict[str, Any]:
     return {"year": year, "as_of": day.isoformat(), "activities": activities}
 
 
-def _as_text(ledger: Ledger, year: int, day: date) -> Iterator[str]:
+def _format_ledger_lines(ledger: Ledger, year: int, day: date) -> Iterator[str]:
     yield f"År {year}, till och med {day}"
     activities = ledger.list_activities(year)
     if not activities:

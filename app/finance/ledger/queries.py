@@ -12,46 +12,54 @@ from app.finance.books import queries as books
 from app.finance.books.domain.lines import BookLine
 from app.finance.books.domain.outcome import BookOutcome, find_purpose
 from app.finance.budget import queries as budget
-from app.finance.budget.domain.plan import YEARS, BudgetItem, BudgetPlan
+from app.finance.budget.domain.analysis import Equity
+from app.finance.budget.domain.plan import YEAR_OFFSETS, BudgetItem, BudgetPlan
 from app.finance.budget.domain.sharing import EntryKind
-from app.finance.budget.domain.weighing import Equity
 from app.finance.ledger.domain import (
     LedgerRow,
     book_entries,
     budget_entries,
-    find_doubles,
+    find_possible_duplicates,
     group_rows,
     year_end,
 )
-from app.finance.ledger.domain.outlook import Outlook, build_outlook, hindsight
+from app.finance.ledger.domain.outlook import Outlook, build_outlook, describe_forecast_accuracy
 from app.funding.ledger import queries as funding
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import Activity
 from app.kernel.core import clock
 
-_INTERIM = (8, 31)  # the day whose forecast is judged, in a year that is not under way
+_INTERIM_MONTH_DAY = (8, 31)  # the day whose forecast is judged, in a year that is not under way
 
 
 def _read_estimates(session: Session, years: Sequence[int]) -> Iterator[Entry]:
     """Yield the office's own forecasts."""
-    for row in budget.own_forecasts(session, *years):
-        named = read_activities(session).resolve(row.activity_id, row.year)
-        purpose = find_purpose(books.lines(session)[row.line], named)
+    for forecast in budget.list_own_forecasts(session, *years):
+        activity = read_activities(session).resolve(forecast.activity_id, forecast.year)
+        purpose = find_purpose(books.load_lines(session)[forecast.line], activity)
         yield Entry(
-            Stage.OFFICE_ESTIMATE, purpose, row.year, row.ore, row.why, row.made_on, line=row.line
+            Stage.OFFICE_ESTIMATE,
+            purpose,
+            forecast.year,
+            forecast.ore,
+            forecast.why,
+            forecast.made_on,
+            line=forecast.line,
         )
 
 
 def _read_contributions(session: Session, year: int) -> Iterator[Entry]:
     """Yield ledger entries for the members' decided and received contributions."""
-    shared = budget.contribution_year(session, year)
-    if shared is None:
+    contribution_year = budget.find_contribution_year(session, year)
+    if contribution_year is None:
         return
-    for share in budget.standings(shared):
+    for share in budget.list_member_shares(contribution_year):
         href, text = f"/bidrag/{year}/medlemmar/{share.member_id}", f"Beslutat bidrag, {share.name}"
         decided = Entry(Stage.GRANTED, None, year, share.decided, text, href=href, line=share.line)
         yield decided
-        for receipt in budget.contribution(shared, share.member_id).standing(EntryKind.RECEIVED):
+        for receipt in budget.get_contribution(
+            contribution_year, share.member_id
+        ).list_active_entries(EntryKind.RECEIVED):
             text = f"Inbetalt av {share.name}"
             yield replace(decided, stage=Stage.PAID, ore=receipt.ore, text=text, day=receipt.dated)
 
@@ -59,17 +67,19 @@ def _read_contributions(session: Session, year: int) -> Iterator[Entry]:
 def find_budget(session: Session, year: int, as_of: date | None) -> BudgetPlan | None:
     """Return the budget in force on a day. A draft is used only for the present."""
     if as_of is None:
-        return budget.plan(session, year)
-    if version := budget.adopted(session, year, by=as_of):
-        return budget.plan_of(session, version)
-    is_present = as_of >= clock.today() and not budget.adopted(session, year)
-    return budget.plan(session, year) if is_present else None
+        return budget.find_plan(session, year)
+    if version := budget.find_adopted_version(session, year, by=as_of):
+        return budget.load_plan(session, version)
+    is_present = as_of >= clock.today() and not budget.find_adopted_version(session, year)
+    return budget.find_plan(session, year) if is_present else None
 
 
 def find_adopted_budget(session: Session, year: int, as_of: date | None) -> BudgetPlan | None:
     """Return the adopted budget in force on a day, or else one adopted later."""
-    version = budget.adopted(session, year, by=as_of or date.max) or budget.adopted(session, year)
-    return budget.plan_of(session, version) if version else None
+    version = budget.find_adopted_version(
+        session, year, by=as_of or date.max
+    ) or budget.find_adopted_version(session, year)
+    return budget.load_plan(session, version) if version else None
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,7 +95,12 @@ class Sources:
     def read(cls, session: Session, *years: int) -> Self:
         entries = [*funding.read_entries(session, years), *_read_estimates(session, years)]
         entries += [entry for year in years for entry in _read_contributions(session, year)]
-        return cls(session, books.lines(session), entries, books.periods(session, years))
+        return cls(
+            session,
+            books.load_lines(session),
+            entries,
+            books.map_outcomes_by_end_date(session, years),
+        )
 
     def find_books(self, year: int, as_of: date | None) -> BookOutcome | None:
         """Return the latest books of a year that do not reach past a day."""
@@ -96,13 +111,16 @@ class Sources:
         self, year: int, as_of: date | None = None, *, plan: BudgetPlan | None = None
     ) -> Outlook:
         """Build a year's outlook as of a day. ``plan`` overrides the budget in force."""
-        plan, booked = plan or find_budget(self.session, year, as_of), self.find_books(year, as_of)
+        plan, book_outcome = (
+            plan or find_budget(self.session, year, as_of),
+            self.find_books(year, as_of),
+        )
         entries = [
             *(budget_entries(plan, year) if plan else ()),
             *self.entries,
-            *(book_entries(booked) if booked else ()),
+            *(book_entries(book_outcome) if book_outcome else ()),
         ]
-        booked_to = booked.ends_on if booked else None
+        booked_to = book_outcome.ends_on if book_outcome else None
         return build_outlook(year, Ledger.on(entries, as_of), self.lines, booked_to, plan)
 
     def with_estimates_from(self, day: date) -> Self:
@@ -115,12 +133,17 @@ class Sources:
 
     def hindsight(self, year: int) -> str:
         """Describe how accurate last year's forecast was at this time of year, or return ""."""
-        today, before = clock.today(), year - 1
-        if before >= today.year or date(before, 12, 31) not in self.periods:
+        today, previous_year = clock.today(), year - 1
+        if previous_year >= today.year or date(previous_year, 12, 31) not in self.periods:
             return ""
-        leap = (today.month, today.day) == (2, 29)
-        day = date(before, *((today.month, today.day - leap) if year == today.year else _INTERIM))
-        return hindsight(self.outlook(before), self.outlook(before, day))
+        is_leap_day = (today.month, today.day) == (2, 29)
+        day = date(
+            previous_year,
+            *((today.month, today.day - is_leap_day) if year == today.year else _INTERIM_MONTH_DAY),
+        )
+        return describe_forecast_accuracy(
+            self.outlook(previous_year), self.outlook(previous_year, day)
+        )
 
 
 def read_outlook(
@@ -138,7 +161,7 @@ def reconcile(session: Session, booked: BookOutcome) -> year_end.Reconciliation:
     return year_end.reconcile(booked, funding.read_entries(session, [booked.year]))
 
 
-def list_doubles(
+def list_possible_duplicates(
     session: Session, plan: BudgetPlan, booked: BookOutcome
 ) -> list[tuple[LedgerRow, Activity]]:
     grants = Ledger.on(funding.read_entries(session, [plan.year]), None)
@@ -147,35 +170,43 @@ def list_doubles(
         *grants.list_entries(Measure.GRANTED, plan.year),
         *book_entries(booked),
     ]
-    return find_doubles(group_rows(entries, plan.lines))
+    return find_possible_duplicates(group_rows(entries, plan.lines))
 
 
 def list_accruals(session: Session, year: int) -> list[year_end.Accrual]:
     return list(year_end.list_accruals(year, funding.read_entries(session, [year])))
 
 
-def committed_by_item(session: Session, year: int) -> dict[BudgetItem, tuple[int, ...]]:
+def map_committed_by_item(session: Session, year: int) -> dict[BudgetItem, tuple[int, ...]]:
     """Map each initiative to its grants less returns, for a budget's three years."""
-    years = [year + at for at in YEARS]
+    years = [year + year_offset for year_offset in YEAR_OFFSETS]
     ledger = funding.read_grants(session, years)
     granted = (
-        activity for at in years for activity in ledger.list_activities(at, [Measure.GRANTED])
+        activity
+        for budget_year in years
+        for activity in ledger.list_activities(budget_year, [Measure.GRANTED])
     )
     amounts = {
-        BudgetItem.of(activity): tuple(ledger.committed(at, activity) for at in years)
+        BudgetItem.of(activity): tuple(
+            ledger.committed(budget_year, activity) for budget_year in years
+        )
         for activity in granted
     }
     return {item: ore for item, ore in amounts.items() if any(ore)}
 
 
-def equity(session: Session, plan: BudgetPlan) -> Equity | None:
+def project_equity(session: Session, plan: BudgetPlan) -> Equity | None:
     """Project the equity under a budget version; None if last year's cannot be estimated."""
-    last = plan.year - 1
-    known = books.key_figures(session, (last - 1, last))
-    if (closed := known[last].equity) is not None:
-        return Equity(plan, closed, expected=False)
-    booked = books.outcome(session, last)
-    opened = booked.equity - booked.result if booked else known[last - 1].equity
-    if opened is None:
+    previous_year = plan.year - 1
+    figures_by_year = books.map_key_figures_by_year(session, (previous_year - 1, previous_year))
+    if (closing_equity := figures_by_year[previous_year].equity) is not None:
+        return Equity(plan, closing_equity, expected=False)
+    booked = books.find_outcome(session, previous_year)
+    opening_equity = (
+        booked.equity - booked.result if booked else figures_by_year[previous_year - 1].equity
+    )
+    if opening_equity is None:
         return None
-    return Equity(plan, opened + read_outlook(session, last).result(), expected=True)
+    return Equity(
+        plan, opening_equity + read_outlook(session, previous_year).result(), expected=True
+    )

@@ -25,11 +25,11 @@ from app.finance.statements.domain import (
 )
 from app.finance.statements.domain.accounts import Books
 from app.finance.statements.domain.initiatives import (
-    Earlier,
     Participation,
-    Reported,
-    annex,
-    unsettled,
+    PreviousParticipation,
+    ReportedInitiative,
+    build_annex,
+    list_incomplete_reports,
 )
 from app.finance.statements.domain.operations import OVERVIEW_YEARS, Expected
 from app.funding.figures.domain.exhibits import Chart, Table
@@ -48,7 +48,7 @@ signed_tables: Hook[[Session, int], Sequence[Table]] = Hook()
 frozen_tables: Hook[[Session, domain.PaperKind, int], domain.Frozen | None] = Hook()
 
 
-def statements(
+def build_statements(
     session: Session,
     kind: domain.PaperKind,
     year: int,
@@ -61,48 +61,64 @@ def statements(
     ``signed`` are the tables signed for last year; ``until`` picks a delårsrapport's books.
     """
     if kind is domain.PaperKind.PLAN:
-        return _plan(session, year)
-    made = of_money(session, kind, year, signed=signed, until=until)
-    money = _books(session, year, until, whole=kind is domain.PaperKind.ANNUAL)
-    as_of = money.now.ends_on if money else date(year, 12, 31)
-    found = _participation(session, year, as_of)
-    parts = annex(found)
+        return _build_plan_statements(session, year)
+    money_statements = build_money_statements(session, kind, year, signed=signed, until=until)
+    year_books = _load_books(session, year, until, whole=kind is domain.PaperKind.ANNUAL)
+    as_of = year_books.now.ends_on if year_books else date(year, 12, 31)
+    participation = _load_participation(session, year, as_of)
+    annex_parts = build_annex(participation)
     return replace(
-        made,
+        money_statements,
         as_of=as_of,
-        exhibits={**made.exhibits, "initiatives": parts} if parts else made.exhibits,
-        fields={**made.fields, **_by_name(*fields.of_reports(found))},
-        lacks=(*made.lacks, *(unsettled(found, money.now.ends_on) if money else ())),
+        exhibits={**money_statements.exhibits, "initiatives": annex_parts}
+        if annex_parts
+        else money_statements.exhibits,
+        fields={
+            **money_statements.fields,
+            **_index_by_name(*fields.build_participation_fields(participation)),
+        },
+        lacks=(
+            *money_statements.lacks,
+            *(list_incomplete_reports(participation, year_books.now.ends_on) if year_books else ()),
+        ),
     )
 
 
-def closing(session: Session, year: int, *, overview: bool = True) -> domain.Statements:
+def build_closing_statements(
+    session: Session, year: int, *, overview: bool = True
+) -> domain.Statements:
     """Compute a year's financial tables and checks, for as much of it as is booked.
 
     A page that shows no tables does without the ``overview``, which reads five years' books.
     """
-    found = booked(session, year)
-    kind = domain.PaperKind.INTERIM if found and not found.whole_year else domain.PaperKind.ANNUAL
+    outcome = find_latest_outcome(session, year)
+    kind = (
+        domain.PaperKind.INTERIM if outcome and not outcome.whole_year else domain.PaperKind.ANNUAL
+    )
     signed = [table for tables in signed_tables(session, year - 1) for table in tables]
-    made = of_money(session, kind, year, signed=signed, overview=overview)
+    statements = build_money_statements(session, kind, year, signed=signed, overview=overview)
     frozen = filter(None, frozen_tables(session, kind, year))
-    since = [fault for one in frozen for fault in checks.overtaken(one, made.tables)]
-    if not (found and found.whole_year):
+    outdated_checks = [
+        fault
+        for document in frozen
+        for fault in checks.check_frozen_is_current(document, statements.tables)
+    ]
+    if not (outcome and outcome.whole_year):
         frozen = filter(None, frozen_tables(session, domain.PaperKind.ANNUAL, year))
-        since = [*map(checks.without_books, frozen), *since]
-    return replace(made, faults=(*since, *made.faults))
+        outdated_checks = [*map(checks.build_missing_books_warning, frozen), *outdated_checks]
+    return replace(statements, faults=(*outdated_checks, *statements.faults))
 
 
-def list_overtaken(session: Session, year: int) -> list[domain.FailedCheck]:
+def list_outdated_documents(session: Session, year: int) -> list[domain.FailedCheck]:
     """Return a warning for each locked document of a year that the books no longer match."""
     kinds = domain.PaperKind.ANNUAL, domain.PaperKind.INTERIM
     if not any(any(frozen_tables(session, kind, year)) for kind in kinds):
         return []
-    faults = closing(session, year, overview=False).faults
-    return [fault for fault in faults if fault.key == checks.OVERTAKEN]
+    faults = build_closing_statements(session, year, overview=False).faults
+    return [fault for fault in faults if fault.key == checks.OUTDATED_CHECK_KEY]
 
 
-def of_money(
+def build_money_statements(
     session: Session,
     kind: domain.PaperKind,
     year: int,
@@ -112,108 +128,132 @@ def of_money(
     until: date | None = None,
 ) -> domain.Statements:
     """Compute the financial part of an årsredovisning or delårsrapport."""
-    whole = kind is domain.PaperKind.ANNUAL
-    found = _books(session, year, until, whole=whole)
-    plan = ledger.find_adopted_budget(session, year, found.now.ends_on if found else None)
-    planned = _expected(plan, year) if plan else None
+    is_annual = kind is domain.PaperKind.ANNUAL
+    year_books = _load_books(session, year, until, whole=is_annual)
+    plan = ledger.find_adopted_budget(session, year, year_books.now.ends_on if year_books else None)
+    budgeted = _build_expected(plan, year) if plan else None
     # Without a budget the forecast would only be what is booked so far.
-    forecast = _forecast(session, plan, found) if plan and not whole else None
-    exhibits = _exhibits(found, planned, forecast) if found else {}
-    if found and whole and overview:
-        years = books.key_figures(session, range(year, year - OVERVIEW_YEARS, -1))
-        exhibits["overview"] = (operations.overview([*years.values()]),)
-    made = domain.Statements(
+    forecast = _build_forecast(session, plan, year_books) if plan and not is_annual else None
+    exhibits = _build_exhibits(year_books, budgeted, forecast) if year_books else {}
+    if year_books and is_annual and overview:
+        years = books.map_key_figures_by_year(session, range(year, year - OVERVIEW_YEARS, -1))
+        exhibits["overview"] = (operations.build_overview_table([*years.values()]),)
+    statements = domain.Statements(
         kind, year, {key: exhibits[key] for key in domain.EXHIBITS[kind] if key in exhibits}
     )
-    lines = books.lines(session)
-    own = [*fields.of_books(made.tables)]
-    own += fields.expected("Budget", planned.operations(lines) if planned else {})
-    if whole:
-        own += fields.of_whole_year(made.tables)
+    lines = books.load_lines(session)
+    prose_fields = [*fields.build_book_fields(statements.tables)]
+    prose_fields += fields.build_expected_fields(
+        "Budget", budgeted.operations(lines) if budgeted else {}
+    )
+    if is_annual:
+        prose_fields += fields.build_annual_report_fields(statements.tables)
     else:
-        period = f"1 januari–{format_day(found.now.ends_on)}" if found else None
-        own.append(domain.ProseField("period", "Tiden som rapporten gäller", period))
-        own += fields.expected("Prognos", forecast.operations(lines) if forecast else {})
-    faults = _faults(session, found.now, made.tables, signed) if found else ()
-    faults = (*faults, *_better_places(session, found)) if found else ()
+        period = f"1 januari–{format_day(year_books.now.ends_on)}" if year_books else None
+        prose_fields.append(domain.ProseField("period", "Tiden som rapporten gäller", period))
+        prose_fields += fields.build_expected_fields(
+            "Prognos", forecast.operations(lines) if forecast else {}
+        )
+    faults = _run_checks(session, year_books.now, statements.tables, signed) if year_books else ()
+    faults = (*faults, *_check_placements(session, year_books)) if year_books else ()
     return replace(
-        made,
-        exhibits={key: tuple(map(_printed, parts)) for key, parts in made.exhibits.items()},
-        fields=_by_name(*fields.of_year(year), *own),
-        faults=tuple(sorted(faults, key=lambda one: not one.stops)),
+        statements,
+        exhibits={
+            key: tuple(map(_prepare_for_print, parts)) for key, parts in statements.exhibits.items()
+        },
+        fields=_index_by_name(*fields.build_year_fields(year), *prose_fields),
+        faults=tuple(sorted(faults, key=lambda check: not check.stops)),
         lacks=(
-            *_lacks(session, year, found, planned, whole=whole),
-            *_doubles(session, plan, found),
+            *_list_missing_inputs(session, year, year_books, budgeted, whole=is_annual),
+            *_list_possible_duplicates(session, plan, year_books),
         ),
     )
 
 
-def _printed(part: domain.Exhibit) -> domain.Exhibit:
-    if isinstance(part, Chart):
-        return replace(part, table=checks.with_rounding(part.table))
+def _prepare_for_print(exhibit: domain.Exhibit) -> domain.Exhibit:
+    if isinstance(exhibit, Chart):
+        return replace(exhibit, table=checks.add_rounding_note(exhibit.table))
     return (
-        part if isinstance(part, str) else accounts.without_second_sum(checks.with_rounding(part))
+        exhibit
+        if isinstance(exhibit, str)
+        else accounts.drop_redundant_asset_sum(checks.add_rounding_note(exhibit))
     )
 
 
-def _by_name(*every: domain.ProseField) -> dict[str, domain.ProseField]:
-    return {one.name: one for one in every}
+def _index_by_name(*prose_fields: domain.ProseField) -> dict[str, domain.ProseField]:
+    return {prose_field.name: prose_field for prose_field in prose_fields}
 
 
-def _periods(session: Session, year: int) -> dict[date, BookOutcome]:
-    return db.memoize(session, f"periods {year}", lambda: books.periods(session, [year - 1, year]))
+def _load_periods(session: Session, year: int) -> dict[date, BookOutcome]:
+    return db.memoize(
+        session,
+        f"periods {year}",
+        lambda: books.map_outcomes_by_end_date(session, [year - 1, year]),
+    )
 
 
-def _own(session: Session, year: int) -> list[BookOutcome]:
-    return [one for one in _periods(session, year).values() if one.year == year]
+def _list_year_outcomes(session: Session, year: int) -> list[BookOutcome]:
+    return [outcome for outcome in _load_periods(session, year).values() if outcome.year == year]
 
 
-def booked(session: Session, year: int) -> BookOutcome | None:
+def find_latest_outcome(session: Session, year: int) -> BookOutcome | None:
     """Return a year's latest booked outcome, which its tables are based on."""
-    return next(reversed(_own(session, year)), None)
+    return next(reversed(_list_year_outcomes(session, year)), None)
 
 
-def part_years(session: Session, year: int) -> list[date]:
+def list_part_year_end_dates(session: Session, year: int) -> list[date]:
     """Return the last days of the books that a delårsrapport can be made of, in order."""
-    return [one.ends_on for one in _own(session, year) if not one.whole_year]
+    return [
+        outcome.ends_on for outcome in _list_year_outcomes(session, year) if not outcome.whole_year
+    ]
 
 
-def _books(session: Session, year: int, until: date | None, *, whole: bool) -> Books | None:
-    every = _periods(session, year)
-    own = [one for one in _own(session, year) if one.whole_year is whole]
-    own = [one for one in own if one.ends_on == until] or own
-    if not own:
+def _load_books(session: Session, year: int, until: date | None, *, whole: bool) -> Books | None:
+    outcomes_by_end = _load_periods(session, year)
+    candidates = [
+        outcome for outcome in _list_year_outcomes(session, year) if outcome.whole_year is whole
+    ]
+    candidates = [outcome for outcome in candidates if outcome.ends_on == until] or candidates
+    if not candidates:
         return None
-    month = None if whole else (year - 1, own[-1].ends_on.month)
-    parts = (one for one in every.values() if not one.whole_year)
-    same = next((one for one in parts if (one.year, one.ends_on.month) == month), None)
-    before = every.get(date(year - 1, 12, 31))
-    needs_opening = whole and before and not before.opening
-    earlier = _closing_balances(session, year - 2) if needs_opening else None
-    return Books(own[-1], before, books.lines(session), same, earlier)
+    month = None if whole else (year - 1, candidates[-1].ends_on.month)
+    part_years = (outcome for outcome in outcomes_by_end.values() if not outcome.whole_year)
+    same_period = next(
+        (outcome for outcome in part_years if (outcome.year, outcome.ends_on.month) == month), None
+    )
+    previous_year = outcomes_by_end.get(date(year - 1, 12, 31))
+    needs_opening = whole and previous_year and not previous_year.opening
+    earlier = _find_closing_balances(session, year - 2) if needs_opening else None
+    return Books(candidates[-1], previous_year, books.load_lines(session), same_period, earlier)
 
 
-def _closing_balances(session: Session, year: int) -> BookOutcome | None:
+def _find_closing_balances(session: Session, year: int) -> BookOutcome | None:
     """Return a whole year's books, unless they are comparison figures without a balansräkning."""
-    outcome = books.outcome(session, year)
+    outcome = books.find_outcome(session, year)
     return outcome if outcome and outcome.whole_year and outcome.assets else None
 
 
-def ending_on(session: Session, year: int, day: str) -> Books | None:
+def find_books_ending_on(session: Session, year: int, day: str) -> Books | None:
     """Return a year's books that end on an ISO date, or else its latest books."""
-    every = _periods(session, year)
-    own = {str(one.ends_on): one for one in _own(session, year)}
-    found = own.get(day) or booked(session, year)
-    return Books(found, every.get(date(year - 1, 12, 31)), books.lines(session)) if found else None
+    outcomes_by_end = _load_periods(session, year)
+    outcomes_by_day = {
+        str(outcome.ends_on): outcome for outcome in _list_year_outcomes(session, year)
+    }
+    selected = outcomes_by_day.get(day) or find_latest_outcome(session, year)
+    return (
+        Books(selected, outcomes_by_end.get(date(year - 1, 12, 31)), books.load_lines(session))
+        if selected
+        else None
+    )
 
 
-def _expected(plan: BudgetPlan, year: int) -> Expected:
-    word = "Budget" if year == plan.year else "Plan"
+def _build_expected(plan: BudgetPlan, year: int) -> Expected:
+    prefix = "Budget" if year == plan.year else "Plan"
     entries = list(budget_entries(plan, year))
-    return Expected(f"{word} {year}", entries, f"/budget/{plan.year}/{plan.number}")
+    return Expected(f"{prefix} {year}", entries, f"/budget/{plan.year}/{plan.number}")
 
 
-def _forecast(session: Session, plan: BudgetPlan, books: Books | None) -> Expected:
+def _build_forecast(session: Session, plan: BudgetPlan, books: Books | None) -> Expected:
     sources, as_of = ledger.Sources.read(session, plan.year), books.now.ends_on if books else None
     outlook = (sources.with_estimates_from(as_of) if as_of else sources).outlook(
         plan.year, as_of, plan=plan
@@ -222,86 +262,98 @@ def _forecast(session: Session, plan: BudgetPlan, books: Books | None) -> Expect
     return Expected(f"Prognos {plan.year}", entries, f"/ekonomi/{plan.year}")
 
 
-def _exhibits(
-    found: Books,
+def _build_exhibits(
+    year_books: Books,
     planned: Expected | None,
     forecast: Expected | None,
 ) -> dict[str, tuple[domain.Exhibit, ...]]:
-    numbered = notes.build_notes(found)
+    numbered_notes = notes.build_notes(year_books)
     return {
-        "balance_requirement": (balance_requirement.build_table(found),),
-        "operating": (operations.operating(found, planned, forecast),),
-        "investments": (accounts.investments(found),),
-        "income_statement": (notes.add_references(accounts.income_statement(found), numbered),),
-        "balance_sheet": (notes.add_references(accounts.balance_sheet(found), numbered),),
-        "cash_flow": (notes.add_references(accounts.cash_flow(found), numbered),),
-        "notes": numbered,
+        "balance_requirement": (balance_requirement.build_table(year_books),),
+        "operating": (operations.build_operating_table(year_books, planned, forecast),),
+        "investments": (accounts.build_investments(year_books),),
+        "income_statement": (
+            notes.add_references(accounts.build_income_statement(year_books), numbered_notes),
+        ),
+        "balance_sheet": (
+            notes.add_references(accounts.build_balance_sheet(year_books), numbered_notes),
+        ),
+        "cash_flow": (notes.add_references(accounts.build_cash_flow(year_books), numbered_notes),),
+        "notes": numbered_notes,
         "costs": (
-            operations.costs(found, planned, forecast),
-            *filter(None, [operations.project_results(found)]),
+            operations.build_costs_chart(year_books, planned, forecast),
+            *filter(None, [operations.build_project_results_table(year_books)]),
         ),
     }
 
 
-def _faults(
+def _run_checks(
     session: Session,
     outcome: BookOutcome,
     tables: Sequence[Table],
     signed: Sequence[Table],
 ) -> Iterator[domain.FailedCheck]:
     year = outcome.year
-    yield from checks.added(tables)
-    yield from checks.odd_year(outcome)
-    yield from checks.wrong_side(outcome)
-    if waiting := books.waiting(session, year):
-        yield checks.unplaced([*map(waiting.parsed.called, waiting.unplaced)], waiting.place)
-    if not outcome.compared:
-        yield from checks.broken(year, books.breaks(session, year))
-    yield from checks.changed(tables, signed, year)
-    if not outcome.compared:  # the comparison figures of a file seldom have projects
-        yield from checks.unbooked(ledger.reconcile(session, outcome))
-        yield from checks.unsplit(tables, year)
-    if outcome.whole_year:
-        yield from checks.unreceived(outcome, budget.contributions(session, year))
-        yield from checks.large_equity(tables, organisation.get_charter(session).equity_percent)
-
-
-def _better_places(session: Session, used: Books) -> Iterator[domain.FailedCheck]:
-    book_ids = {outcome.book_id for outcome in (used.now, used.before) if outcome}
-    for book, places in books.find_books_to_review(session, used.now.year, book_ids):
-        yield checks.misplaced(book.called, f"{book.place}/konton", places)
-
-
-def _lacks(
-    session: Session, year: int, found: Books | None, planned: Expected | None, *, whole: bool
-) -> Iterator[domain.MissingInput]:
-    if found is None and (waiting := books.waiting(session, year)):
-        yield domain.MissingInput(
-            f"En fil för {year} är inläst, men den används inte ännu.", waiting.place
+    yield from checks.check_sums(tables)
+    yield from checks.check_calendar_year(outcome)
+    yield from checks.check_financial_signs(outcome)
+    if pending_book := books.find_pending_book(session, year):
+        yield checks.build_pending_file_check(
+            [*map(pending_book.parsed.format_label, pending_book.unplaced)], pending_book.place
         )
-    elif found is None:
+    if not outcome.compared:
+        yield from checks.report_opening_gaps(year, books.list_opening_gaps_for_year(session, year))
+    yield from checks.check_against_signed(tables, signed, year)
+    if not outcome.compared:  # the comparison figures of a file seldom have projects
+        yield from checks.check_initiatives_booked(ledger.reconcile(session, outcome))
+        yield from checks.check_unallocated_costs(tables, year)
+    if outcome.whole_year:
+        yield from checks.check_contributions_booked(
+            outcome, budget.list_shares_for_year(session, year)
+        )
+        yield from checks.check_equity_limit(
+            tables, organisation.get_charter(session).equity_percent
+        )
+
+
+def _check_placements(session: Session, year_books: Books) -> Iterator[domain.FailedCheck]:
+    book_ids = {outcome.book_id for outcome in (year_books.now, year_books.before) if outcome}
+    for book, suggestions in books.find_books_to_review(session, year_books.now.year, book_ids):
+        yield checks.build_placement_warning(book.called, f"{book.place}/konton", suggestions)
+
+
+def _list_missing_inputs(
+    session: Session, year: int, year_books: Books | None, planned: Expected | None, *, whole: bool
+) -> Iterator[domain.MissingInput]:
+    if year_books is None and (pending_book := books.find_pending_book(session, year)):
+        yield domain.MissingInput(
+            f"En fil för {year} är inläst, men den används inte ännu.", pending_book.place
+        )
+    elif year_books is None:
         part = "hela" if whole else "en del av"
         yield domain.MissingInput(f"Bokföringen för {part} {year} är inte inläst.", "/bokforing")
     if planned is None:
-        why = "att jämföra med" if whole else "att jämföra med och göra en prognos av"
-        text = f"Det finns ingen fastställd budget för {year} {why}."
+        purpose = "att jämföra med" if whole else "att jämföra med och göra en prognos av"
+        text = f"Det finns ingen fastställd budget för {year} {purpose}."
         yield domain.MissingInput(text, f"/budget/{year}", stops=False)
-    if found and whole and found.opening(found.now) is None:
+    if year_books and whole and year_books.opening(year_books.now) is None:
         text = f"Kassaflödet kan inte räknas ut, eftersom ingående balanser för {year} saknas."
         yield domain.MissingInput(text, "/bokforing", stops=False)
-    if found and found.before is None:
-        what = "resultaträkningens jämförelsetal" if found.now.opening else "jämförelsetalen"
-        text = f"Bokföringen för {year - 1} saknas, så {what} är tomma."
+    if year_books and year_books.before is None:
+        subject = (
+            "resultaträkningens jämförelsetal" if year_books.now.opening else "jämförelsetalen"
+        )
+        text = f"Bokföringen för {year - 1} saknas, så {subject} är tomma."
         yield domain.MissingInput(text, "/bokforing", stops=False)
 
 
-def _doubles(
+def _list_possible_duplicates(
     session: Session, plan: BudgetPlan | None, books: Books | None
 ) -> Iterator[domain.MissingInput]:
     """Yield a question for each budget row that may be the same activity as another row."""
     if plan is None or books is None:
         return
-    for row, other in ledger.list_doubles(session, plan, books.now):
+    for row, other in ledger.list_possible_duplicates(session, plan, books.now):
         case = f" ({other.case_number})" if other.case_number else ""
         text = f"Är budgetens rad {row.item.name} samma insats som {other.name}{case}?"
         yield domain.MissingInput(
@@ -309,58 +361,87 @@ def _doubles(
         )
 
 
-def _participation(session: Session, year: int, as_of: date) -> Participation:
+def _load_participation(session: Session, year: int, as_of: date) -> Participation:
     """Load the year's reported participants and goals, hiding small groups (rule SMALL)."""
-    near = (
+    statement = (
         select(Initiative)
         .where(Initiative.starts_on <= as_of)
         .where(Initiative.ends_on >= date(year - 1, 1, 1))
         .options(selectinload(Initiative.extensions))
     )
-    found = sorted(session.scalars(near), key=lambda one: (one.name.casefold(), one.id))
-    least = organisation.get_charter(session).smallest_group
-    schedules = [schedule.until(as_of) for schedule in reports.load_schedules(session, found)]
-    said = load_situation(session, schedules, year=year, today=clock.today(), least=least)
-    initiatives = [
-        Reported(
-            one.initiative.id,
-            one.initiative.name,
-            one.reporting,
-            one.goals,
-            bool(one.latest),
-            one.settled_to,
-        )
-        for one in said.standings
+    active_initiatives = sorted(
+        session.scalars(statement),
+        key=lambda initiative: (initiative.name.casefold(), initiative.id),
+    )
+    min_group_size = organisation.get_charter(session).smallest_group
+    schedules = [
+        schedule.until(as_of) for schedule in reports.load_schedules(session, active_initiatives)
     ]
-    names, last = {one.id: one.name for one in found}, said.before
-    before = Earlier(names, last) if last and last.lines else None
-    return Participation(year, initiatives, said.results, said.summary, said.outside, before)
+    year_situation = load_situation(
+        session, schedules, year=year, today=clock.today(), least=min_group_size
+    )
+    initiatives = [
+        ReportedInitiative(
+            standing.initiative.id,
+            standing.initiative.name,
+            standing.reporting,
+            standing.goals,
+            bool(standing.latest),
+            standing.settled_to,
+        )
+        for standing in year_situation.standings
+    ]
+    names, previous_results = (
+        {initiative.id: initiative.name for initiative in active_initiatives},
+        year_situation.before,
+    )
+    previous = (
+        PreviousParticipation(names, previous_results)
+        if previous_results and previous_results.lines
+        else None
+    )
+    return Participation(
+        year,
+        initiatives,
+        year_situation.results,
+        year_situation.summary,
+        year_situation.outside,
+        previous,
+    )
 
 
-def _plan(session: Session, year: int) -> domain.Statements:
+def _build_plan_statements(session: Session, year: int) -> domain.Statements:
     """Compute a verksamhetsplan's tables from the newest budget version."""
-    plan = budget.plan(session, year, newest=True)
+    plan = budget.find_plan(session, year, newest=True)
     exhibits: dict[str, tuple[domain.Exhibit, ...]] = {}
-    lacks, ore = [], {}
+    missing_inputs, ore = [], {}
     if plan:
-        years = [_expected(plan, one) for one in plan.years]
+        years = [_build_expected(plan, plan_year) for plan_year in plan.years]
         exhibits = {
             # The front page says whether it is adopted; the table stays as it was frozen.
             "budget": (plan.table if plan.adopted else replace(plan.table, remark=""),),
-            "planned": (operations.planned(years),),
+            "planned": (operations.build_planned_chart(years),),
         }
         ore = years[0].operations(plan.lines)
-        if left := ledger.equity(session, plan):
-            exhibits["budget"] += (left.words,)
-            if left.warning:
-                lacks.append(domain.MissingInput(left.warning, f"/budget/{year}", stops=False))
+        if equity := ledger.project_equity(session, plan):
+            exhibits["budget"] += (equity.words,)
+            if equity.warning:
+                missing_inputs.append(
+                    domain.MissingInput(equity.warning, f"/budget/{year}", stops=False)
+                )
     else:
-        lacks.append(domain.MissingInput(f"Det finns ingen budget för {year}.", f"/budget/{year}"))
-    if contributions := budget.contributions_table(session, year):
+        missing_inputs.append(
+            domain.MissingInput(f"Det finns ingen budget för {year}.", f"/budget/{year}")
+        )
+    if contributions := budget.build_contributions_table(session, year):
         exhibits["contributions"] = (contributions,)
     else:
         text = f"Medlemmarnas bidrag för {year} är inte fördelade."
-        lacks.append(domain.MissingInput(text, f"/bidrag/{year}", stops=False))
-    named = _by_name(*fields.of_year(year), *fields.expected("Budget", ore))
-    made = domain.Statements(domain.PaperKind.PLAN, year, exhibits, named, lacks=tuple(lacks))
-    return replace(made, faults=tuple(checks.added(made.tables)))
+        missing_inputs.append(domain.MissingInput(text, f"/bidrag/{year}", stops=False))
+    prose_fields = _index_by_name(
+        *fields.build_year_fields(year), *fields.build_expected_fields("Budget", ore)
+    )
+    statements = domain.Statements(
+        domain.PaperKind.PLAN, year, exhibits, prose_fields, lacks=tuple(missing_inputs)
+    )
+    return replace(statements, faults=tuple(checks.check_sums(statements.tables)))

@@ -2,8 +2,8 @@
 
 from flask import Blueprint, render_template, request
 
-from app.finance.budget.queries import known_year
-from app.finance.ledger.domain.year_end import accruals_table
+from app.finance.budget.queries import require_budget_year
+from app.finance.ledger.domain.year_end import build_accruals_table
 from app.finance.ledger.queries import list_accruals
 from app.finance.statements import queries
 from app.finance.statements.domain import SEE_STATEMENTS, PaperKind, Statements, operations
@@ -17,17 +17,22 @@ from app.kernel.http.web import ViewResponse, download_xlsx
 pages = Blueprint("statements", __name__, url_prefix="/aret/<int:year>")
 
 
-def _title(found: Statements) -> str:
-    return f"{'Bokslut' if found.kind is PaperKind.ANNUAL else 'Delårsbokslut'} {found.year}"
+def _format_title(statements: Statements) -> str:
+    return (
+        f"{'Bokslut' if statements.kind is PaperKind.ANNUAL else 'Delårsbokslut'} {statements.year}"
+    )
 
 
 @pages.get("/bokslut")
 @requires(SEE_STATEMENTS)
 def year(year: int) -> ViewResponse:
     """Show a year's financial statements from the current books, with the failed checks."""
-    found = queries.closing(db.session(), known_year(year))
+    statements = queries.build_closing_statements(db.session(), require_budget_year(year))
     return render_template(
-        "finance/statements/year.html", found=found, title=_title(found), chapters=found.chapters
+        "finance/statements/year.html",
+        found=statements,
+        title=_format_title(statements),
+        chapters=statements.chapters,
     )
 
 
@@ -35,22 +40,28 @@ def year(year: int) -> ViewResponse:
 @requires(SEE_STATEMENTS)
 def accounts(year: int, key: str) -> ViewResponse:
     """Show the accounts behind an amount that no page of the books has; ``till`` picks a book."""
-    books = queries.ending_on(db.session(), known_year(year), request.args.get("till", ""))
-    found = operations.accounts(db.or_404(books), db.or_404(operations.AMOUNTS.get(key)))
-    return render_template("finance/statements/behind.html", year=year, accounts=found)
+    books = queries.find_books_ending_on(
+        db.session(), require_budget_year(year), request.args.get("till", "")
+    )
+    accounts_table = operations.build_accounts_table(
+        db.or_404(books), db.or_404(operations.AMOUNTS.get(key))
+    )
+    return render_template("finance/statements/behind.html", year=year, accounts=accounts_table)
 
 
 @pages.get("/bokslut.xlsx")
 @requires(SEE_STATEMENTS)
 def workbook(year: int) -> ViewResponse:
     """Download all statement tables, or one chapter's, as Excel with a sheet per table."""
-    found = queries.closing(db.session(), known_year(year))
-    wanted = request.args.get("del")
-    chapters = [one for key, one in found.chapters.items() if wanted in {None, key}]
+    statements = queries.build_closing_statements(db.session(), require_budget_year(year))
+    chapter_key = request.args.get("del")
+    chapters = [
+        chapter for key, chapter in statements.chapters.items() if chapter_key in {None, key}
+    ]
     tables = list(iter_tables(chapters))
     if not tables:
         raise NotFound("Det finns inga tabeller att hämta.")
-    title = f"{chapters[0].heading} {year}" if wanted else _title(found)
+    title = f"{chapters[0].heading} {year}" if chapter_key else _format_title(statements)
     return download_xlsx(render_workbook(title, tables), title)
 
 
@@ -58,9 +69,9 @@ def workbook(year: int) -> ViewResponse:
 @requires(SEE_STATEMENTS)
 def accruals(year: int) -> ViewResponse:
     """Show what each initiative had used and not been paid when the year ended."""
-    rows = list_accruals(db.session(), known_year(year))
+    rows = list_accruals(db.session(), require_budget_year(year))
     return render_template(
-        "finance/statements/accruals.html", year=year, accruals=accruals_table(year, rows)
+        "finance/statements/accruals.html", year=year, accruals=build_accruals_table(year, rows)
     )
 
 
@@ -68,5 +79,5 @@ def accruals(year: int) -> ViewResponse:
 @requires(SEE_STATEMENTS)
 def accruals_workbook(year: int) -> ViewResponse:
     """Download the year's accrued costs as an Excel file for the bookkeeper."""
-    table = accruals_table(year, list_accruals(db.session(), known_year(year)))
+    table = build_accruals_table(year, list_accruals(db.session(), require_budget_year(year)))
     return download_xlsx(render_workbook(table.caption, [table]), table.caption)

@@ -29,9 +29,9 @@ class BookEvent(StrEnum):
     REPLACE = "replace"
 
 
-def _all_placed(unplaced: int) -> str | None:
+def _check_all_placed(unplaced_count: int) -> str | None:
     """Return an error code unless every account with a balance has a line (rule PLACE)."""
-    return "books.unplaced" if unplaced else None
+    return "books.unplaced" if unplaced_count else None
 
 
 _S, _E = BookState, BookEvent
@@ -39,15 +39,15 @@ BOOK: StateMachine[BookState, BookEvent, int] = StateMachine(
     "book",
     _S.READ,
     [
-        Transition(_S.READ, _E.PLACE, _S.PLACED, (_all_placed,)),
+        Transition(_S.READ, _E.PLACE, _S.PLACED, (_check_all_placed,)),
         Transition(_S.PLACED, _E.REOPEN, _S.READ),
-        Transition(_S.PLACED, _E.USE, _S.IN_USE, (_all_placed,)),
+        Transition(_S.PLACED, _E.USE, _S.IN_USE, (_check_all_placed,)),
         Transition(_S.IN_USE, _E.WITHDRAW, _S.PLACED),
         Transition(_S.IN_USE, _E.REPLACE, _S.REPLACED),
-        Transition(_S.REPLACED, _E.USE, _S.IN_USE, (_all_placed,)),
+        Transition(_S.REPLACED, _E.USE, _S.IN_USE, (_check_all_placed,)),
     ],
 )
-WAITING = (_S.READ, _S.PLACED)
+PENDING_STATES = (_S.READ, _S.PLACED)
 STATE_TAGS = {
     _S.READ: ("draft", "Inläst"),
     _S.PLACED: ("current", "Kopplad, används inte"),
@@ -63,7 +63,7 @@ class AccountChart(StrEnum):
     KOMMUN_BAS = "kommunbas"
 
 
-CHART_WORDS = {AccountChart.BAS: "BAS", AccountChart.KOMMUN_BAS: "Kommun-Bas"}
+CHART_LABELS = {AccountChart.BAS: "BAS", AccountChart.KOMMUN_BAS: "Kommun-Bas"}
 
 _ASK_AGAIN = "Be den som bokför om en ny fil."
 _ASK_FOR_SIE = "Be den som bokför om en SIE-fil av typ 4 eller en saldolista i Excel."

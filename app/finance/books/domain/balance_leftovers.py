@@ -18,7 +18,7 @@ from app.finance.books.domain.balance_sheets import (
     get_cell,
     parse_amount,
 )
-from app.finance.books.domain.parsed import ParsedFile, is_balance
+from app.finance.books.domain.parsed import ParsedFile, is_balance_account
 from app.kernel.core.money import format_kronor, sum_by_key
 from app.kernel.text import unread
 from app.kernel.text.parsing import ParseError
@@ -44,25 +44,25 @@ def list_leftovers(sheet: Sheet, sums: Collection[Entry], parsed: ParsedFile) ->
             if entry in sums
         ]
     )
-    is_sum = _make_sum_test([entry for entry in sheet.entries if entry not in sums])
+    is_sum = _build_sum_row_predicate([entry for entry in sheet.entries if entry not in sums])
     titles = {_strip_digits(row) for row in sheet.others if row.columns is None}
     for row in sheet.others:
         is_note = row.number > sheet.entries[-1].row and _strip_digits(row) not in titles
-        if amounts := _list_amounts(row):
-            texts = [cell for cell in row.cells if cell and _try_amount(cell) is None]
+        if amounts := _list_closing_amount_cells(row):
+            texts = [cell for cell in row.cells if cell and _parse_amount_or_none(cell) is None]
             name = next(iter(texts), "Utan namn")
             leftovers.passed_over.append(f"{name[:60]} ({'; '.join(amounts)[:60]})")
-            is_lost = not is_sum(row) or any(text != name for text in texts)
+            is_unread = not is_sum(row) or any(text != name for text in texts)
         else:
-            is_lost = is_note or unread.mentions_amount(row.cells)
-            leftovers.headings += [] if is_lost else filter(None, row.cells)
-        if is_lost:
+            is_unread = is_note or unread.mentions_amount(row.cells)
+            leftovers.headings += [] if is_unread else filter(None, row.cells)
+        if is_unread:
             leftovers.unread.append(unread.describe_row(row.number, row.cells))
     tables: dict[tuple[str, ...], list[Entry]] = {}
     for entry in sheet.entries:
         tables.setdefault(tuple(entry.columns.headings), []).append(entry)
     for entries in tables.values():
-        leftovers.unread += _describe_spare_columns(entries, sums, parsed)
+        leftovers.unread += _describe_unused_columns(entries, sums, parsed)
     return leftovers
 
 
@@ -71,43 +71,57 @@ def _strip_digits(row: OtherRow) -> str:
     return re.sub(r"\d", "", "".join(row.cells))
 
 
-def _try_amount(cell: str) -> int | None:
+def _parse_amount_or_none(cell: str) -> int | None:
     try:
         return parse_amount(cell)
     except ParseError:
         return None
 
 
-def _list_amounts(row: OtherRow) -> list[str]:
-    cells = (get_cell(row.cells, place) for place in (row.columns.closing if row.columns else ()))
-    return [cell for cell in cells if re.search(r"\d", cell) and _try_amount(cell) is not None]
+def _list_closing_amount_cells(row: OtherRow) -> list[str]:
+    cells = (
+        get_cell(row.cells, column_index)
+        for column_index in (row.columns.closing if row.columns else ())
+    )
+    return [
+        cell for cell in cells if re.search(r"\d", cell) and _parse_amount_or_none(cell) is not None
+    ]
 
 
-def _make_sum_test(accounts: Sequence[Entry]) -> Callable[[OtherRow], bool]:
+def _build_sum_row_predicate(accounts: Sequence[Entry]) -> Callable[[OtherRow], bool]:
     """Build a function that tests whether a row is a sum of accounts.
 
     A sum adds up the accounts just above or below it, a class, or one side of the books.
     """
-    numbers = [entry.row for entry in accounts]
-    running = [0, *accumulate(entry.closing for entry in accounts)]
-    reached = set(running)
+    row_numbers = [entry.row for entry in accounts]
+    running_totals = [0, *accumulate(entry.closing for entry in accounts)]
+    reached_totals = set(running_totals)
     totals = {
         abs(total)
-        for group in (is_balance, lambda account: account[0])
-        for total in sum_by_key((group(e.account), e.closing) for e in accounts).values()
+        for group in (is_balance_account, lambda account: account[0])
+        for total in sum_by_key(
+            (group(entry.account), entry.closing) for entry in accounts
+        ).values()
     }
 
     def is_sum(row: OtherRow) -> bool:
         signs = row.columns.closing if row.columns else {}
-        sides = [(sign, _try_amount(get_cell(row.cells, at)) or 0) for at, sign in signs.items()]
+        sides = [
+            (sign, _parse_amount_or_none(get_cell(row.cells, column_index)) or 0)
+            for column_index, sign in signs.items()
+        ]
         ore = sum(side if sign > 0 else -abs(side) for sign, side in sides)
-        so_far = running[bisect_left(numbers, row.number)]
-        return abs(ore) in totals or so_far - ore in reached or so_far + ore in reached
+        running_total = running_totals[bisect_left(row_numbers, row.number)]
+        return (
+            abs(ore) in totals
+            or running_total - ore in reached_totals
+            or running_total + ore in reached_totals
+        )
 
     return is_sum
 
 
-def _list_used_places(columns: Columns, parsed: ParsedFile) -> set[int | None]:
+def _list_used_column_indexes(columns: Columns, parsed: ParsedFile) -> set[int | None]:
     return {
         columns.account,
         columns.name,
@@ -118,42 +132,50 @@ def _list_used_places(columns: Columns, parsed: ParsedFile) -> set[int | None]:
     }
 
 
-def _describe_spare_columns(
+def _describe_unused_columns(
     entries: Sequence[Entry], sums: Collection[Entry], parsed: ParsedFile
 ) -> Iterator[str]:
     columns = entries[0].columns
-    used = _list_used_places(columns, parsed)
-    spare: dict[int, list[tuple[Entry, str]]] = {}
+    used_indexes = _list_used_column_indexes(columns, parsed)
+    unused_cells_by_column: dict[int, list[tuple[Entry, str]]] = {}
     for entry in entries:
-        for place, cell in enumerate(entry.cells):
-            is_name = place == columns.account + 1 and cell == entry.name
-            if cell and place not in used and not is_name:
-                spare.setdefault(place, []).append((entry, cell))
-    derived = _find_derived_places([entry for entry in entries if entry not in sums], spare)
-    for place, filled in sorted(spare.items()):
+        for column_index, cell in enumerate(entry.cells):
+            is_name = column_index == columns.account + 1 and cell == entry.name
+            if cell and column_index not in used_indexes and not is_name:
+                unused_cells_by_column.setdefault(column_index, []).append((entry, cell))
+    derived_indexes = _find_derived_columns(
+        [entry for entry in entries if entry not in sums], unused_cells_by_column
+    )
+    for column_index, filled_cells in sorted(unused_cells_by_column.items()):
         cells = [
             cell
-            for entry, cell in filled
-            if (ore := _try_amount(cell)) is None
-            or (ore and place not in derived and entry not in sums)
+            for entry, cell in filled_cells
+            if (ore := _parse_amount_or_none(cell)) is None
+            or (ore and column_index not in derived_indexes and entry not in sums)
         ]
         if cells:
-            yield unread.describe_column(get_cell(columns.headings, place), cells)
+            yield unread.describe_column(get_cell(columns.headings, column_index), cells)
 
 
-def _find_derived_places(accounts: Sequence[Entry], spare: Collection[int]) -> set[int]:
+def _find_derived_columns(accounts: Sequence[Entry], unused_indexes: Collection[int]) -> set[int]:
     """Return the columns that add up to the closing balance, such as opening plus change."""
     amounts: dict[int, list[int]] = {-1: [entry.opening for entry in accounts]}
-    for place in sorted(spare):
-        column = [_try_amount(get_cell(entry.cells, place)) or 0 for entry in accounts]
+    for column_index in sorted(unused_indexes):
+        column = [
+            _parse_amount_or_none(get_cell(entry.cells, column_index)) or 0 for entry in accounts
+        ]
         if any(column) and len(amounts) <= _MAX_COLUMNS:
-            amounts[place] = column
+            amounts[column_index] = column
     closing = [entry.closing for entry in accounts]
     derived: set[int] = set()
     for count in range(1, _MAX_TERMS + 1):
-        for places in combinations(amounts, count):
+        for column_indexes in combinations(amounts, count):
             for signs in product((1, -1), repeat=count):
-                rows = zip(closing, *(amounts[place] for place in places), strict=True)
+                rows = zip(
+                    closing,
+                    *(amounts[column_index] for column_index in column_indexes),
+                    strict=True,
+                )
                 if all(sum(map(mul, signs, terms)) == ore for ore, *terms in rows):
-                    derived.update(places)
+                    derived.update(column_indexes)
     return derived

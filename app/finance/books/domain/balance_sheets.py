@@ -36,19 +36,19 @@ _HEADINGS = [
         ("year", r"^(?:år |per )?20\d\d(?: \d\d \d\d)?$"),
     )
 ]
-_CLOSING = ("closing", "closing so far", "balance", "amount", "year")
+_CLOSING_KINDS = ("closing", "closing so far", "balance", "amount", "year")
 _ACCOUNT = re.compile(
     r"(\d[ .,]\d{3}|\d{3,8}[A-Za-z]?)(?:[.,]0+)?(?:[ ,:-]+([^\W\d].*))?", re.DOTALL
 )
 _CREDIT = re.compile(r"\((.+)\)(?: ?kr)?|(.*\d) ?(?:-|k|cr)(?: ?kr)?")
 # As a spreadsheet writes what it has computed: -69312.10000000001, 2.28249E+05.
 _COMPUTED = re.compile(r"-?\d{1,13}(?:[.,]\d{4,}|(?:[.,]\d+)?e[-+]?\d\d?)", re.ASCII)
-_GROUPS = re.compile(
+_THOUSANDS_GROUPS = re.compile(
     r"(?<![\d.,])\d{1,3}(?:[ .,']\d{3})+(?=[.,]\d{4})"
 )  # of thousands, before such decimals
 
 
-def _words(cell: str) -> str:
+def _normalize_heading(cell: str) -> str:
     return " ".join(re.sub(r"[^\w%]|_", " ", cell.lower()).split())
 
 
@@ -66,60 +66,74 @@ class Columns:
     headings: Sequence[str]
 
 
-def _columns(headings: Sequence[str]) -> Columns | None:
+def _detect_columns(headings: Sequence[str]) -> Columns | None:
     """Identify the columns from a row of headings; None if it is not a heading row."""
-    words = [_words(heading) for heading in headings]
-    kinds: dict[str, list[int]] = {}
-    for place, heading in enumerate(words):
+    normalized_headings = [_normalize_heading(heading) for heading in headings]
+    indexes_by_kind: dict[str, list[int]] = {}
+    for column_index, heading in enumerate(normalized_headings):
         kind = next((kind for kind, pattern in _HEADINGS if pattern.search(heading)), "")
-        kinds.setdefault(kind, []).append(place)
-    if "account" not in kinds:
+        indexes_by_kind.setdefault(kind, []).append(column_index)
+    if "account" not in indexes_by_kind:
         return None
 
-    def signed(places: list[int]) -> dict[int, int]:
-        return {place: -1 if re.search("[kc]redit", words[place]) else 1 for place in places}
+    def map_signs(column_indexes: list[int]) -> dict[int, int]:
+        return {
+            column_index: -1 if re.search("[kc]redit", normalized_headings[column_index]) else 1
+            for column_index in column_indexes
+        }
 
-    opening = signed(kinds.get("opening") or kinds.get("opening later", []))
-    closing = next((kinds[kind] for kind in _CLOSING if kind in kinds), [])
-    last = kinds.get("last", [])[-1:]
-    years = {int(match[0]): place for place in closing if (match := YEAR.search(words[place]))}
+    opening = map_signs(indexes_by_kind.get("opening") or indexes_by_kind.get("opening later", []))
+    closing = next(
+        (indexes_by_kind[kind] for kind in _CLOSING_KINDS if kind in indexes_by_kind), []
+    )
+    previous_year_indexes = indexes_by_kind.get("last", [])[-1:]
+    years = {
+        int(match[0]): column_index
+        for column_index in closing
+        if (match := YEAR.search(normalized_headings[column_index]))
+    }
     if len(years) == len(closing) > 1:
-        closing, last = (
+        closing, previous_year_indexes = (
             [years[max(years)]],
             [years[year] for year in years if year == max(years) - 1],
         )
-    if closing[1:] and sorted(signed(closing).values()) != [-1, 1]:
+    if closing[1:] and sorted(map_signs(closing).values()) != [-1, 1]:
         raise DomainError(
-            "books.two_columns", columns=join_words(headings[place] for place in closing)
+            "books.two_columns",
+            columns=join_words(headings[column_index] for column_index in closing),
         )
-    moved = kinds.get("sides") or (kinds.get("change", []) if opening else [])
-    if not (closing or moved):
+    change_indexes = indexes_by_kind.get("sides") or (
+        indexes_by_kind.get("change", []) if opening else []
+    )
+    if not (closing or change_indexes):
         return None
-    objects = [*kinds.get("object", []), *kinds.get("object later", [])]
+    objects = [*indexes_by_kind.get("object", []), *indexes_by_kind.get("object later", [])]
     return Columns(
-        kinds["account"][0],
-        next(iter(kinds.get("name", [])), None),
+        indexes_by_kind["account"][0],
+        next(iter(indexes_by_kind.get("name", [])), None),
         next(iter(objects), None),
-        [*objects, *kinds.get("other part", [])],
+        [*objects, *indexes_by_kind.get("other part", [])],
         opening,
-        signed(closing) or opening | signed(moved),
-        signed(last),
+        map_signs(closing) or opening | map_signs(change_indexes),
+        map_signs(previous_year_indexes),
         headings,
     )
 
 
-def _joined(upper: Sequence[str], lower: Sequence[str]) -> list[str]:
+def _merge_heading_rows(upper: Sequence[str], lower: Sequence[str]) -> list[str]:
     """Merge two heading rows into one: "Utgående saldo" spans both Debet and Kredit."""
-    found, over = [], ""
-    for place in range(max(len(upper), len(lower))):
-        own, under = get_cell(upper, place), get_cell(lower, place)
-        over = own or (over if _words(under) == "kredit" else "")
-        found.append(f"{over} {under}".strip())
-    return found
+    headings, group_heading = [], ""
+    for column_index in range(max(len(upper), len(lower))):
+        upper_cell, lower_cell = get_cell(upper, column_index), get_cell(lower, column_index)
+        group_heading = upper_cell or (
+            group_heading if _normalize_heading(lower_cell) == "kredit" else ""
+        )
+        headings.append(f"{group_heading} {lower_cell}".strip())
+    return headings
 
 
-def get_cell(row: Sequence[str], place: int | None) -> str:
-    return row[place] if place is not None and place < len(row) else ""
+def get_cell(row: Sequence[str], column_index: int | None) -> str:
+    return row[column_index] if column_index is not None and column_index < len(row) else ""
 
 
 def parse_amount(cell: str) -> int:
@@ -129,7 +143,9 @@ def parse_amount(cell: str) -> int:
         return 0
     credit = _CREDIT.fullmatch(text)
     text = (credit[1] or credit[2]) if credit else text
-    plain = _GROUPS.sub(lambda found: re.sub(r"\D", "", found[0]), text.removesuffix(" kr"), 1)
+    plain = _THOUSANDS_GROUPS.sub(
+        lambda match: re.sub(r"\D", "", match[0]), text.removesuffix(" kr"), 1
+    )
     if _COMPUTED.fullmatch(plain):
         text = f"{Decimal(plain.replace(',', '.')):.4f}".removesuffix("00")
     ore = parsing.parse_ore(f"{text} kr" if text[-1].isdigit() else text)
@@ -150,32 +166,34 @@ class Entry:
     columns: Columns = field(compare=False)
 
 
-def _entry(number: int, row: Sequence[str], columns: Columns) -> Entry | None:
+def _parse_account_row(row_number: int, row: Sequence[str], columns: Columns) -> Entry | None:
     match = _ACCOUNT.fullmatch(cleaning.fold_for_search(get_cell(row, columns.account)))
     if match is None:
         return None
-    account, beside = re.sub("[ .,]", "", match[1]), get_cell(row, columns.account + 1)
-    unnamed = "" if get_cell(columns.headings, columns.account + 1) else beside
-    name = get_cell(row, columns.name) or match[2] or unnamed
+    account, next_cell = re.sub("[ .,]", "", match[1]), get_cell(row, columns.account + 1)
+    unheaded_name = "" if get_cell(columns.headings, columns.account + 1) else next_cell
+    name = get_cell(row, columns.name) or match[2] or unheaded_name
     if any(re.fullmatch(r"[\d -]+", cell) for cell in row[len(columns.headings) :]):
-        raise DomainError("books.row_too_long", row=number)
+        raise DomainError("books.row_too_long", row=row_number)
 
-    def amount(places: dict[int, int]) -> int:
+    def sum_columns(signs_by_column: dict[int, int]) -> int:
         total = 0
-        for place, sign in places.items():
+        for column_index, sign in signs_by_column.items():
             try:
-                ore = parse_amount(text := get_cell(row, place))
+                ore = parse_amount(text := get_cell(row, column_index))
             except parsing.ParseError as error:
                 raise DomainError(
-                    "books.cell", row=number, account=account, text=text[:40], cause=error
+                    "books.cell", row=row_number, account=account, text=text[:40], cause=error
                 ) from None
             total += ore if sign > 0 else -abs(ore)
         return total
 
-    opening, closing, last = map(amount, (columns.opening, columns.closing, columns.last))
-    apart = "|".join(get_cell(row, place) for place in columns.apart)
+    opening, closing, last = map(sum_columns, (columns.opening, columns.closing, columns.last))
+    split_key = "|".join(get_cell(row, place) for place in columns.apart)
     project = get_cell(row, columns.objects)
-    return Entry(number, account, name, project, apart, opening, closing, last, row, columns)
+    return Entry(
+        row_number, account, name, project, split_key, opening, closing, last, row, columns
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -198,28 +216,34 @@ class Sheet:
 
 def read_sheet(rows: Rows) -> Sheet | None:
     """Classify a sheet's rows as accounts or other rows; None if it has no headings."""
-    if sheet := _sort_rows(rows, rows):
+    if sheet := _classify_rows(rows, rows):
         return sheet
     # A printed report has no heading over its account numbers.
-    headed = [["Konto", *row[1:]] if any(row) and not row[0] else row for row in rows]
-    return sheet if (sheet := _sort_rows(headed, rows)) and sheet.entries else None
+    rows_with_heading = [["Konto", *row[1:]] if any(row) and not row[0] else row for row in rows]
+    return sheet if (sheet := _classify_rows(rows_with_heading, rows)) and sheet.entries else None
 
 
-def _sort_rows(rows: Rows, written: Rows) -> Sheet | None:
-    sheet, columns, before = Sheet(), None, list[str]()
+def _classify_rows(rows: Rows, original_rows: Rows) -> Sheet | None:
+    sheet, columns, previous_row = Sheet(), None, list[str]()
     for number, row in enumerate(rows, start=1):
-        if columns and (entry := _entry(number, row, columns)):
+        if columns and (entry := _parse_account_row(number, row, columns)):
             sheet.entries.append(entry)
-            before = []
+            previous_row = []
         elif any(row):
             # Headings repeat on every page, and may differ above the result accounts.
-            sides = any(_words(cell) == "debet" for cell in row)
-            both = _joined(before, row)
-            tried = (both, row) if sides else (row, both) if columns is None else (row,)
-            headings = next(filter(None, map(_columns, tried)), None)
+            has_debit_heading = any(_normalize_heading(cell) == "debet" for cell in row)
+            merged_row = _merge_heading_rows(previous_row, row)
+            candidate_rows = (
+                (merged_row, row)
+                if has_debit_heading
+                else (row, merged_row)
+                if columns is None
+                else (row,)
+            )
+            headings = next(filter(None, map(_detect_columns, candidate_rows)), None)
             if not headings:
-                sheet.others.append(OtherRow(number, written[number - 1], columns))
+                sheet.others.append(OtherRow(number, original_rows[number - 1], columns))
             columns = headings or columns
             sheet.above += [] if sheet.entries else [" | ".join(filter(None, row))]
-            before = list(row)
+            previous_row = list(row)
     return sheet if columns else None

@@ -13,14 +13,14 @@ from app.finance.books.domain.lines import (
     BookLine,
     StatementSection,
     all_lines,
-    as_read,
-    is_member,
+    is_member_line_key,
+    normalize_name,
 )
-from app.finance.books.domain.parsed import ParsedFile, dimension_of, is_balance
+from app.finance.books.domain.parsed import ParsedFile, dimension_of, is_balance_account
 
 K = TypeVar("K")
 # Account number prefixes by line. The longest matching prefix wins.
-_BOTH = {
+_COMMON_PREFIXES = {
     "acquisition": "10 11 12",
     "financial_assets": "13",
     "other_receivables": "14 15 16",
@@ -38,7 +38,7 @@ _BOTH = {
     "other_income": "3",
     "other_cost": "4 5 6 7",
 }
-_OWN = {
+_CHART_PREFIXES = {
     AccountChart.BAS: {
         "vat": "165",
         "suppliers": "244",
@@ -80,18 +80,18 @@ _OWN = {
         "closing": "89",
     },
 }
-_BEGINNINGS = {
+_LINE_BY_PREFIX = {
     chart: {
-        start: key
-        for table in (_BOTH, own)
-        for key, starts in table.items()
-        for start in starts.split()
+        prefix: key
+        for table in (_COMMON_PREFIXES, chart_prefixes)
+        for key, prefixes in table.items()
+        for prefix in prefixes.split()
     }
-    for chart, own in _OWN.items()
+    for chart, chart_prefixes in _CHART_PREFIXES.items()
 }
 _UNREALISED = r"^(?!.*valuta).*(?:oreal|verkligt värde|värdeförändring|nedskr)"
 # A word in the name says more than the number, but only within the number's section.
-_WORDS = {
+_NAME_PATTERNS = {
     "sale_gains": r"reavinst|realisationsvinst|vinst.*(?:avyttr|försälj)|försälj.*anläggning",
     "sale_losses": r"reaförlust|realisationsförlust|förlust.*(?:avyttr|försälj)",
     "unrealised_reversed": r"återf.*(?:oreal|värde|nedskr)",
@@ -120,12 +120,12 @@ _WORDS = {
     "accrued_consultants": r"konsult",
     "accrued_projects": r"projekt|insats",
 }
-_COMMON = {"driftbidrag", "från", "kommun", "stad", "region", "län", "landsting"}
-_STANDARD = all_lines()
+_GENERIC_WORDS = {"driftbidrag", "från", "kommun", "stad", "region", "län", "landsting"}
+_STANDARD_LINES = all_lines()
 
 
 # Where the charts differ: what an account is called, and how its number then begins.
-_TELLING_NAMES = (
+_CHART_HINTS_BY_NAME = (
     (r"\blön|slön|arbetsgivaravg|sociala avg|personalkostn|pensionskostn", "7", "5"),
     (r"^arvode|styrelsearvode|förtroendeval", ("64", "72"), "5"),
     (r"lokal", "50", "60"),
@@ -138,7 +138,7 @@ _TELLING_NAMES = (
     (r"moms", "165", "167"),
 )
 # The same by balances, for accounts without names: the group, the sign, and the chart's vote.
-_TELLING_BALANCES = {
+_CHART_HINTS_BY_BALANCE = {
     ("39", -1): -1,
     ("83", -1): -1,
     ("84", 1): -1,
@@ -148,28 +148,31 @@ _TELLING_BALANCES = {
 }
 
 
-def chart_of(parsed: ParsedFile) -> AccountChart:
+def detect_chart(parsed: ParsedFile) -> AccountChart:
     """Detect the chart of accounts by majority vote of the accounts, defaulting to BAS.
 
     SIE has no name for Kommun-Bas, so programs write a BAS name whatever the accounts are.
     """
     if "kommun" in parsed.chart.lower():
         return AccountChart.KOMMUN_BAS
-    votes = sum(_vote_for_kommun_bas(parsed, account) for account in parsed.to_place())
+    votes = sum(_vote_for_kommun_bas(parsed, account) for account in parsed.list_keys_to_place())
     return AccountChart.KOMMUN_BAS if votes > 0 else AccountChart.BAS
 
 
 def _vote_for_kommun_bas(parsed: ParsedFile, account: str) -> int:
     """Score an account: positive if it suggests Kommun-Bas, negative if it suggests BAS."""
-    name, sign = parsed.names.get(account, "").lower(), 1 if _balance(parsed, account) > 0 else -1
-    return _TELLING_BALANCES.get((account[:2], sign), 0) + sum(
+    name, sign = (
+        parsed.names.get(account, "").lower(),
+        1 if _get_latest_balance(parsed, account) > 0 else -1,
+    )
+    return _CHART_HINTS_BY_BALANCE.get((account[:2], sign), 0) + sum(
         account.startswith(kommun_bas) - account.startswith(bas)
-        for words, bas, kommun_bas in _TELLING_NAMES
-        if re.search(words, name)
+        for pattern, bas, kommun_bas in _CHART_HINTS_BY_NAME
+        if re.search(pattern, name)
     )
 
 
-def _balance(parsed: ParsedFile, account: str) -> int:
+def _get_latest_balance(parsed: ParsedFile, account: str) -> int:
     """Return the latest amount that a file has on an account."""
     for _, year in sorted(parsed.years.items(), reverse=True):
         for amounts in (year.closing, year.results, year.opening):
@@ -178,38 +181,44 @@ def _balance(parsed: ParsedFile, account: str) -> int:
     return 0
 
 
-def share_accounts(parsed: ParsedFile, other: ParsedFile) -> bool:
+def shares_most_accounts(parsed: ParsedFile, other: ParsedFile) -> bool:
     """Say whether most accounts of a file have the same number and name in another."""
-    accounts = parsed.to_place()
-    same = sum(
-        as_read(parsed.names[account]) == as_read(other.names[account])
+    accounts = parsed.list_keys_to_place()
+    shared_count = sum(
+        normalize_name(parsed.names[account]) == normalize_name(other.names[account])
         for account in accounts
         if account in parsed.names and account in other.names
     )
-    return 2 * same > len(accounts)
+    return 2 * shared_count > len(accounts)
 
 
-def section_of(parsed: ParsedFile, chart: AccountChart, key: str) -> StatementSection | None:
+def guess_section(parsed: ParsedFile, chart: AccountChart, key: str) -> StatementSection | None:
     """Guess the statement section from an account's number, or from an object's accounts."""
     if dimension_of(key):
-        accounts = [one for year in parsed.years.values() for one in year.parts.get(key, ())]
-        sections = {section_of(parsed, chart, account) for account in accounts}
+        accounts = [
+            account for year in parsed.years.values() for account in year.parts.get(key, ())
+        ]
+        sections = {guess_section(parsed, chart, account) for account in accounts}
         return (
             StatementSection.INCOME
             if sections == {StatementSection.INCOME}
             else StatementSection.COST
         )
-    line = _by_number(chart, key)
+    line = _find_line_by_prefix(chart, key)
     return line.section if line else None
 
 
-def _by_number(chart: AccountChart, account: str) -> BookLine | None:
-    starts = _BEGINNINGS[chart]
-    found = (starts[account[:size]] for size in (3, 2, 1) if account[:size] in starts)
-    return _STANDARD.get(next(found, ""))
+def _find_line_by_prefix(chart: AccountChart, account: str) -> BookLine | None:
+    line_by_prefix = _LINE_BY_PREFIX[chart]
+    line_keys = (
+        line_by_prefix[account[:size]] for size in (3, 2, 1) if account[:size] in line_by_prefix
+    )
+    return _STANDARD_LINES.get(next(line_keys, ""))
 
 
-def fitting(parsed: ParsedFile, key: str, lines: Mapping[str, BookLine]) -> list[BookLine]:
+def list_allowed_lines(
+    parsed: ParsedFile, key: str, lines: Mapping[str, BookLine]
+) -> list[BookLine]:
     """Return the lines that an account or an object may be placed on (rule PLACE)."""
     if dimension_of(key):
         return [
@@ -217,38 +226,42 @@ def fitting(parsed: ParsedFile, key: str, lines: Mapping[str, BookLine]) -> list
             for line in lines.values()
             if line.section in (StatementSection.INCOME, StatementSection.COST)
         ]
-    balance = is_balance(key) or (
-        key[0] not in "345678" and not any(key in one.results for one in parsed.years.values())
+    is_on_balance_sheet = is_balance_account(key) or (
+        key[0] not in "345678" and not any(key in year.results for year in parsed.years.values())
     )
-    return [line for line in lines.values() if line.section.is_balance == balance]
+    return [line for line in lines.values() if line.section.is_balance == is_on_balance_sheet]
 
 
-def suggested_line(
+def suggest_line(
     parsed: ParsedFile, chart: AccountChart, key: str, lines: Mapping[str, BookLine]
 ) -> str | None:
     """Suggest the line key for an account or object; objects are matched by name only."""
-    section, name = section_of(parsed, chart, key), parsed.names.get(key, "").lower()
+    section, name = guess_section(parsed, chart, key), parsed.names.get(key, "").lower()
     if section in CURRENT_ASSETS and "koncernkonto" in name:  # a kommun is the bank
         return StatementSection.CASH.value
     if not dimension_of(key):
-        return line_by_name(name, section, lines) or _line_by_number(parsed, chart, key)
-    is_state = section is StatementSection.INCOME and re.search(_WORDS["state"], name)
-    return _named(name, _among(section, lines)) or ("state" if is_state else None)
+        return find_line_by_name(name, section, lines) or _suggest_line_by_number(
+            parsed, chart, key
+        )
+    is_state = section is StatementSection.INCOME and re.search(_NAME_PATTERNS["state"], name)
+    return _find_line_by_own_or_member_name(name, _list_section_lines(section, lines)) or (
+        "state" if is_state else None
+    )
 
 
-def _line_by_number(parsed: ParsedFile, chart: AccountChart, account: str) -> str | None:
+def _suggest_line_by_number(parsed: ParsedFile, chart: AccountChart, account: str) -> str | None:
     """Suggest a line key from the account number, for when the name gives no hint."""
-    line = _by_number(chart, account)
+    line = _find_line_by_prefix(chart, account)
     if line is None:
         return None
     if line.key == "vat" and parsed.names.get(account):  # a VAT account says so in its name
         return "other_receivables"
-    if line.key == ACQUISITION and _balance(parsed, account) < 0:
+    if line.key == ACQUISITION and _get_latest_balance(parsed, account) < 0:
         return ACCUMULATED
     return line.key
 
 
-class BetterPlace(NamedTuple):
+class PlacementSuggestion(NamedTuple):
     """A suggestion to move an account from its current line to one of ``DETAIL_KEYS``."""
 
     account: str
@@ -264,66 +277,99 @@ class BetterPlace(NamedTuple):
         )
 
 
-def find_better_places(
+def suggest_detail_lines(
     parsed: ParsedFile,
     chart: AccountChart,
-    placed: Mapping[str, str],
+    line_by_account: Mapping[str, str],
     lines: Mapping[str, BookLine],
-) -> Iterator[BetterPlace]:
+) -> Iterator[PlacementSuggestion]:
     """Yield a suggestion for each account that seems to belong on a detail line."""
-    for account, line in sorted(placed.items()):
+    for account, line in sorted(line_by_account.items()):
         if line not in DETAIL_KEYS and not dimension_of(account):
-            suggested = suggested_line(parsed, chart, account, lines)
+            suggested = suggest_line(parsed, chart, account, lines)
             if suggested in DETAIL_KEYS:
-                yield BetterPlace(account, parsed.called(account), lines[line], lines[suggested])
+                yield PlacementSuggestion(
+                    account, parsed.format_label(account), lines[line], lines[suggested]
+                )
 
 
-def line_by_name(
+def find_line_by_name(
     name: str, section: StatementSection | None, lines: Mapping[str, BookLine]
 ) -> str | None:
     """Return the key of the line in a section that matches a lower-case name."""
-    among = _among(section, lines)
-    keys = {line.key for line in among}
-    worded = (one for one, words in _WORDS.items() if one in keys and re.search(words, name))
-    return _named(name, among) or next(worded, None)
+    section_lines = _list_section_lines(section, lines)
+    keys = {line.key for line in section_lines}
+    matching_keys = (
+        key for key, pattern in _NAME_PATTERNS.items() if key in keys and re.search(pattern, name)
+    )
+    return _find_line_by_own_or_member_name(name, section_lines) or next(matching_keys, None)
 
 
-def _among(section: StatementSection | None, lines: Mapping[str, BookLine]) -> list[BookLine]:
+def _list_section_lines(
+    section: StatementSection | None, lines: Mapping[str, BookLine]
+) -> list[BookLine]:
     return [line for line in lines.values() if line.section is section]
 
 
-def _named(name: str, among: list[BookLine]) -> str | None:
+def _find_line_by_own_or_member_name(name: str, candidates: list[BookLine]) -> str | None:
     name = name.replace("strukturella", "strukturövergripande")  # bookkeepers write either
-    named = [line.key for line in among if line.name.lower() == name] or _members(name, among)
-    return named[0] if len(named) == 1 else None
+    matching_keys = [
+        line.key for line in candidates if line.name.lower() == name
+    ] or _match_member_lines(name, candidates)
+    return matching_keys[0] if len(matching_keys) == 1 else None
 
 
-def _members(name: str, among: list[BookLine]) -> list[str]:
+def _match_member_lines(name: str, candidates: list[BookLine]) -> list[str]:
     """Return the keys of the member lines that match a name, by member name or else kind."""
-    members = {line.key: _stems(line.name) for line in among if is_member(line.key)}
-    said = _stems(name)
-    found = [key for key, stems in members.items() if (stems - _COMMON) & said]
-    if found or said - _COMMON - {"bidrag", "medlemsbidrag", "regionen", "kommunen", "landstinget"}:
-        return found
+    members = {
+        line.key: _word_stems(line.name) for line in candidates if is_member_line_key(line.key)
+    }
+    name_stems = _word_stems(name)
+    matching_keys = [key for key, stems in members.items() if (stems - _GENERIC_WORDS) & name_stems]
+    if matching_keys or name_stems - _GENERIC_WORDS - {
+        "bidrag",
+        "medlemsbidrag",
+        "regionen",
+        "kommunen",
+        "landstinget",
+    }:
+        return matching_keys
     kind = "region" if re.search("region|landsting", name) else "kommun" * ("kommun" in name)
     return [key for key, stems in members.items() if kind in stems]
 
 
-def _stems(name: str) -> set[str]:
+def _word_stems(name: str) -> set[str]:
     return {word.removesuffix("s") for word in re.findall(r"\w+", name.lower())}
 
 
-def names_direction(parsed: ParsedFile, key: str) -> bool:
+def is_direction_in_name(parsed: ParsedFile, key: str) -> bool:
     """Return whether the name of a cost in the books says individinriktad or strukturell."""
-    accounts = [key, *(one for year in parsed.years.values() for one in year.parts.get(key, ()))]
-    return any(re.search("(?i)individ|struktur", parsed.names.get(one, "")) for one in accounts)
+    accounts = [
+        key,
+        *(account for year in parsed.years.values() for account in year.parts.get(key, ())),
+    ]
+    return any(
+        re.search("(?i)individ|struktur", parsed.names.get(account, "")) for account in accounts
+    )
 
 
-def suggested_initiative(name: str, initiatives: Mapping[K, str]) -> K | None:
+def suggest_initiative(name: str, initiatives: Mapping[K, str]) -> K | None:
     """Return the only initiative whose name matches the given name, wholly or in part."""
-    said = _stems(name)
-    stems = {key: _stems(one) for key, one in initiatives.items()}
-    found = [key for key, own in stems.items() if own == said]
-    found = found or [key for key, own in stems.items() if own and own < said]
-    found = found or [key for key, own in stems.items() if said and said < own]
-    return found[0] if len(found) == 1 else None
+    name_stems = _word_stems(name)
+    stems_by_key = {
+        key: _word_stems(initiative_name) for key, initiative_name in initiatives.items()
+    }
+    matching_keys = [
+        key for key, initiative_stems in stems_by_key.items() if initiative_stems == name_stems
+    ]
+    matching_keys = matching_keys or [
+        key
+        for key, initiative_stems in stems_by_key.items()
+        if initiative_stems and initiative_stems < name_stems
+    ]
+    matching_keys = matching_keys or [
+        key
+        for key, initiative_stems in stems_by_key.items()
+        if name_stems and name_stems < initiative_stems
+    ]
+    return matching_keys[0] if len(matching_keys) == 1 else None

@@ -7,17 +7,17 @@ from enum import StrEnum
 
 from dateutil.relativedelta import relativedelta
 
-from app.finance.books.domain.lines import ASSETS, DEBTS, SECTION_WORDS
+from app.finance.books.domain.lines import ASSETS, DEBTS, SECTION_LABELS
 from app.finance.books.domain.outcome import BookOutcome, KeyFigures, is_year_end
-from app.finance.books.domain.parsed import Balances, ParsedFile, is_balance
+from app.finance.books.domain.parsed import Balances, ParsedFile, is_balance_account
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 
 FIRST_YEAR = 2004  # of the law that the associations are founded on
-_FINANCIAL = 10  # interest and the like are never more than a tenth of the income
-_IN_THOUSANDS = 50_000_00  # no association has a year that small, and few have one of 50 mkr
+_FINANCIAL_ITEMS_DIVISOR = 10  # interest and the like are never more than a tenth of the income
+_MIN_PLAUSIBLE_ORE = 50_000_00  # no association has a year that small, and few have one of 50 mkr
 _CLOSED_BY_MONTH = 4  # the årsredovisning is due on 1 April
-MOST_ACCOUNTS, MOST_OBJECTS = 1000, 500
+MAX_ACCOUNTS, MAX_OBJECTS = 1000, 500
 
 
 class YearBalance(StrEnum):
@@ -30,7 +30,7 @@ class YearBalance(StrEnum):
     BROKEN = "broken"
 
 
-STANDING_WORDS = {
+YEAR_BALANCE_LABELS = {
     YearBalance.OPEN: "Går ihop. Årets resultat är inte fört till eget kapital.",
     YearBalance.UNMOVED: "Går ihop. Ett tidigare års resultat är inte fört till eget kapital.",
     YearBalance.CLOSED: "Går ihop. Året är avslutat.",
@@ -39,7 +39,7 @@ STANDING_WORDS = {
 }
 
 
-def standing(year: Balances) -> YearBalance:
+def classify_balance(year: Balances) -> YearBalance:
     """Classify how a year's books balance; summing to zero is only one of the valid ways."""
     opening, closing, results = year.sums
     if closing == results == 0:
@@ -49,16 +49,16 @@ def standing(year: Balances) -> YearBalance:
     return YearBalance.BROKEN if closing else YearBalance.INTO_EQUITY
 
 
-def _fault(year: Balances) -> DomainError | None:
+def _find_balance_error(year: Balances) -> DomainError | None:
     opening, closing, results = year.sums
     difference = format_kronor(abs(closing + results - opening))
     if not year.amounts:
         return DomainError("books.no_balances")
     if not any(year.closing.values()) and results != opening:
         return DomainError("books.half", missing="balanskonton", difference=difference)
-    if standing(year) is not YearBalance.BROKEN:
+    if classify_balance(year) is not YearBalance.BROKEN:
         return None
-    if all(map(is_balance, year.amounts)):
+    if all(map(is_balance_account, year.amounts)):
         return DomainError("books.half", missing="resultatkonton", difference=difference)
     sums = {
         "opening": format_kronor(opening),
@@ -70,51 +70,63 @@ def _fault(year: Balances) -> DomainError | None:
 
 def is_comparable(year: Balances) -> bool:
     """Return whether an earlier year is complete and balanced, so usable for comparison."""
-    whole = year.ends_on is None or is_year_end(year.ends_on)
-    return whole and any(year.results.values()) and _fault(year) is None
+    is_whole_year = year.ends_on is None or is_year_end(year.ends_on)
+    return is_whole_year and any(year.results.values()) and _find_balance_error(year) is None
 
 
-def checked(parsed: ParsedFile) -> ParsedFile:
+def validate_file(parsed: ParsedFile) -> ParsedFile:
     """Return the file with remarks on what it lacks; raise DomainError if it is unusable."""
-    own = parsed.years.get(0, Balances())
-    if parsed.vouchers and not (own.closing or own.results):
+    current_year = parsed.years.get(0, Balances())
+    if parsed.vouchers and not (current_year.closing or current_year.results):
         raise DomainError("books.only_vouchers")
-    if fault := _fault(own):
-        raise fault
-    if len(parsed.to_place()) > MOST_ACCOUNTS:
+    if error := _find_balance_error(current_year):
+        raise error
+    if len(parsed.list_keys_to_place()) > MAX_ACCOUNTS:
         raise DomainError("books.too_many", most="1 000", what="konton med belopp")
-    if max(len(one.parts) for one in parsed.years.values()) > MOST_OBJECTS:
-        raise DomainError("books.too_many", most=MOST_OBJECTS, what="objekt med belopp")
-    return replace(parsed, remarks=[*parsed.remarks, *_remarks(own, parsed.years.get(-1))])
+    if max(len(year.parts) for year in parsed.years.values()) > MAX_OBJECTS:
+        raise DomainError("books.too_many", most=MAX_OBJECTS, what="objekt med belopp")
+    return replace(
+        parsed, remarks=[*parsed.remarks, *_build_remarks(current_year, parsed.years.get(-1))]
+    )
 
 
-def _remarks(own: Balances, before: Balances | None) -> Iterator[str]:
-    if all(map(is_balance, own.amounts)):
+def _build_remarks(current_year: Balances, previous_year: Balances | None) -> Iterator[str]:
+    if all(map(is_balance_account, current_year.amounts)):
         yield "Filen har varken intäkter eller kostnader. Kontrollera att den är fullständig."
-    if standing(own) is YearBalance.UNMOVED:
+    if classify_balance(current_year) is YearBalance.UNMOVED:
         yield (
-            f"Ett tidigare års resultat, {format_kronor(own.sums[0])}, "
+            f"Ett tidigare års resultat, {format_kronor(current_year.sums[0])}, "
             "är inte fört till eget kapital i "
             "bokföringen. Klubba räknar in det i balanserat resultat."
         )
-    if before and before.amounts and not is_comparable(before):
+    if previous_year and previous_year.amounts and not is_comparable(previous_year):
         yield "Föregående år är ofullständigt eller går inte ihop i filen, och används inte."
 
 
-def to_keep(parsed: ParsedFile) -> ParsedFile:
+def trim_for_storage(parsed: ParsedFile) -> ParsedFile:
     """Reduce a file to its own year, a comparable previous year, and the names they use.
 
     Raises:
         DomainError: its year is no calendar year.
     """
-    own = parsed.years[0]
-    first, last = own.starts_on, own.ends_on
-    if first and last and first.year != last.year and not is_year_end(last):
-        raise DomainError("books.broken_year", starts_on=first, ends_on=last)
-    before = parsed.years.get(-1, Balances())
-    kept = replace(parsed, years={0: own, -1: before} if is_comparable(before) else {0: own})
-    used = {*kept.to_place(), *(key for year in kept.years.values() for key in year.parts)}
-    return replace(kept, names={key: name for key, name in parsed.names.items() if key in used})
+    current_year = parsed.years[0]
+    starts_on, ends_on = current_year.starts_on, current_year.ends_on
+    if starts_on and ends_on and starts_on.year != ends_on.year and not is_year_end(ends_on):
+        raise DomainError("books.broken_year", starts_on=starts_on, ends_on=ends_on)
+    previous_year = parsed.years.get(-1, Balances())
+    trimmed = replace(
+        parsed,
+        years={0: current_year, -1: previous_year}
+        if is_comparable(previous_year)
+        else {0: current_year},
+    )
+    used_keys = {
+        *trimmed.list_keys_to_place(),
+        *(key for year in trimmed.years.values() for key in year.parts),
+    }
+    return replace(
+        trimmed, names={key: name for key, name in parsed.names.items() if key in used_keys}
+    )
 
 
 def describe_odd_start(starts_on: date | None, ends_on: date) -> str:
@@ -127,31 +139,31 @@ def describe_odd_start(starts_on: date | None, ends_on: date) -> str:
     )
 
 
-def list_period_doubts(parsed: ParsedFile, year_index: int, ends_on: date) -> Iterator[str]:
+def list_period_warnings(parsed: ParsedFile, year_index: int, ends_on: date) -> Iterator[str]:
     """Yield warnings where the file contradicts the period that the user stated."""
     if odd_start := describe_odd_start(parsed.years[year_index].starts_on, ends_on):
         yield f"{odd_start} Det behöver förklaras i årsredovisningen."
-    signs = {
+    dates_by_label = {
         "Enligt filen är bokföringen förd till och med": parsed.covers_to_on,
         "Filens sista verifikation är från": parsed.last_voucher_on,
         "Filen skapades": parsed.made_on,
     }
-    for sign, day in () if year_index else signs.items():
+    for label, day in () if year_index else dates_by_label.items():
         if day and day < ends_on.replace(day=1):
-            yield f"{sign} {day}, men den anges gälla till och med {ends_on}."
+            yield f"{label} {day}, men den anges gälla till och med {ends_on}."
             return
 
 
-def likely_end(parsed: ParsedFile) -> date | None:
+def estimate_end_date(parsed: ParsedFile) -> date | None:
     """Estimate the last date that the books cover. The user always confirms it."""
-    own, voucher = parsed.years[0], parsed.last_voucher_on
-    if own.ends_on is None:
+    current_year, last_voucher_on = parsed.years[0], parsed.last_voucher_on
+    if current_year.ends_on is None:
         return parsed.covers_to_on
     days = [parsed.covers_to_on, parsed.made_on]
-    if voucher:
-        days.append(voucher + relativedelta(day=31))
-    first = own.starts_on or date(own.ends_on.year, 1, 1)
-    return min([own.ends_on, *(day for day in days if day and day >= first)])
+    if last_voucher_on:
+        days.append(last_voucher_on + relativedelta(day=31))
+    starts_on = current_year.starts_on or date(current_year.ends_on.year, 1, 1)
+    return min([current_year.ends_on, *(day for day in days if day and day >= starts_on)])
 
 
 def _is_made_after_closing(parsed: ParsedFile, year: int) -> bool:
@@ -160,32 +172,32 @@ def _is_made_after_closing(parsed: ParsedFile, year: int) -> bool:
     return day is not None and day >= date(year + 1, _CLOSED_BY_MONTH, 1)
 
 
-def shows_end(parsed: ParsedFile) -> bool:
+def has_end_date_hint(parsed: ParsedFile) -> bool:
     """Return whether the file indicates how far the bookkeeping has come."""
     return bool(parsed.covers_to_on or parsed.last_voucher_on)
 
 
-def propose_end(parsed: ParsedFile) -> date | None:
+def propose_end_date(parsed: ParsedFile) -> date | None:
     """Return the end date to prefill; None if a file made soon after New Year has no hint."""
-    day = likely_end(parsed)
-    if day and is_year_end(day) and parsed.made_on and not shows_end(parsed):
+    day = estimate_end_date(parsed)
+    if day and is_year_end(day) and parsed.made_on and not has_end_date_hint(parsed):
         return day if _is_made_after_closing(parsed, day.year) else None
     return day
 
 
-def propose_previous_year(parsed: ParsedFile) -> bool:
+def is_previous_year_likely_complete(parsed: ParsedFile) -> bool:
     """Return whether the file is late enough to assume that last year is fully booked."""
-    day = likely_end(parsed)
+    day = estimate_end_date(parsed)
     return bool(day and _is_made_after_closing(parsed, day.year - 1))
 
 
-def check_end(year: Balances, day: date, today: date) -> None:
+def require_valid_end_date(year: Balances, day: date, today: date) -> None:
     """Raise DomainError if the end date is outside the file's year, too early or in future."""
     if year.ends_on:
-        first = max(year.starts_on or date.min, date(year.ends_on.year, 1, 1))
-        if not first <= day <= year.ends_on:
+        starts_on = max(year.starts_on or date.min, date(year.ends_on.year, 1, 1))
+        if not starts_on <= day <= year.ends_on:
             raise DomainError(
-                "books.day_outside", field="ends_on", starts_on=first, ends_on=year.ends_on
+                "books.day_outside", field="ends_on", starts_on=starts_on, ends_on=year.ends_on
             )
     if day.year < FIRST_YEAR:
         raise DomainError("books.day_early", field="ends_on", year=FIRST_YEAR)
@@ -193,28 +205,32 @@ def check_end(year: Balances, day: date, today: date) -> None:
         raise DomainError("books.day_ahead", field="ends_on")
 
 
-def check_typed(typed: KeyFigures) -> None:
+def require_consistent_key_figures(figures: KeyFigures) -> None:
     """Reject hand-entered key figures that are inconsistent.
 
     Printed reports often have a wrong sign.
     """
-    if typed.equity is not None and typed.assets is not None and typed.equity > typed.assets:
-        over = format_kronor(typed.equity - typed.assets)
-        raise DomainError("books.equity_over_assets", field="equity", difference=over)
-    largest = max(one or 0 for one in (typed.income, typed.cost, typed.assets))
-    if 0 < largest < _IN_THOUSANDS:
-        field = "income" if typed.income else "cost" if typed.cost else "assets"
+    if (
+        figures.equity is not None
+        and figures.assets is not None
+        and figures.equity > figures.assets
+    ):
+        excess = format_kronor(figures.equity - figures.assets)
+        raise DomainError("books.equity_over_assets", field="equity", difference=excess)
+    largest = max(ore or 0 for ore in (figures.income, figures.cost, figures.assets))
+    if 0 < largest < _MIN_PLAUSIBLE_ORE:
+        field = "income" if figures.income else "cost" if figures.cost else "assets"
         raise DomainError(
             "books.typed_thousands", field=field, typed=format_kronor(largest, unit=False)
         )
-    if typed.income and typed.cost and typed.result:
-        left = typed.income - typed.cost
-        if abs(typed.result - left) > typed.income // _FINANCIAL:
-            told = {
-                "left": format_kronor(left),
-                "difference": format_kronor(abs(typed.result - left)),
+    if figures.income and figures.cost and figures.result:
+        operating_result = figures.income - figures.cost
+        if abs(figures.result - operating_result) > figures.income // _FINANCIAL_ITEMS_DIVISOR:
+            message_params = {
+                "left": format_kronor(operating_result),
+                "difference": format_kronor(abs(figures.result - operating_result)),
             }
-            raise DomainError("books.result_apart", field="result", **told)
+            raise DomainError("books.result_apart", field="result", **message_params)
 
 
 @dataclass(frozen=True, slots=True)
@@ -237,24 +253,30 @@ class OpeningGap:
         )
 
 
-def breaks(
-    closed: dict[str, int], opened: dict[str, int], names: dict[str, str], equity: Collection[str]
+def list_opening_gaps(
+    closing_balances: dict[str, int],
+    opening_balances: dict[str, int],
+    names: dict[str, str],
+    equity_accounts: Collection[str],
 ) -> list[OpeningGap]:
     """List the accounts whose opening balance differs from last year's closing balance.
 
     Equity accounts are skipped, since the result is moved there between the years.
     """
     return [
-        OpeningGap(key, names.get(key, ""), closed.get(key, 0), opened.get(key, 0))
-        for key in sorted(closed.keys() | opened.keys())
-        if key not in equity and closed.get(key, 0) != opened.get(key, 0)
+        OpeningGap(
+            key, names.get(key, ""), closing_balances.get(key, 0), opening_balances.get(key, 0)
+        )
+        for key in sorted(closing_balances.keys() | opening_balances.keys())
+        if key not in equity_accounts
+        and closing_balances.get(key, 0) != opening_balances.get(key, 0)
     ]
 
 
-def breaks_by_section(closed: BookOutcome, opened: BookOutcome) -> list[OpeningGap]:
+def list_opening_gaps_by_section(closed: BookOutcome, opened: BookOutcome) -> list[OpeningGap]:
     """List opening gaps per balance sheet section, for books whose accounts differ."""
     return [
-        OpeningGap("", SECTION_WORDS[one], closed.total(one), opened.total(one))
-        for one in (*ASSETS, *DEBTS)
-        if closed.total(one) != opened.total(one)
+        OpeningGap("", SECTION_LABELS[section], closed.total(section), opened.total(section))
+        for section in (*ASSETS, *DEBTS)
+        if closed.total(section) != opened.total(section)
     ]

@@ -48,7 +48,7 @@ RESULTS = (
     StatementSection.EXTRAORDINARY,
 )
 
-SECTION_WORDS = {
+SECTION_LABELS = {
     StatementSection.INCOME: "Verksamhetens intäkter",
     StatementSection.COST: "Verksamhetens kostnader",
     StatementSection.DEPRECIATION: "Avskrivningar",
@@ -107,7 +107,7 @@ SALE_GAINS, FINANCIAL_SALE_GAINS, SALE_LOSSES = "sale_gains", "financial_sale_ga
 UNREALISED_GAINS, UNREALISED_LOSSES = "unrealised_gains", "unrealised_losses"
 UNREALISED_REVERSED = "unrealised_reversed"
 
-_FIRST = (
+_LEADING_LINES = (
     BookLine(STATE, "Driftbidrag från staten", StatementSection.INCOME),
     BookLine(INDIVIDUAL, "Individinriktade insatser", StatementSection.COST),
     BookLine(STRUCTURAL, "Strukturövergripande insatser", StatementSection.COST),
@@ -133,7 +133,7 @@ _FIRST = (
     BookLine("accrued_consultants", "Upplupna konsultarvoden", StatementSection.LIABILITIES),
 )
 # After the members' lines and the association's own.
-_LAST = (
+_TRAILING_LINES = (
     BookLine("contributions", "Medlemmarnas bidrag, ej uppdelade", StatementSection.INCOME),
     BookLine("other_income", "Övriga intäkter", StatementSection.INCOME),
     BookLine("other_cost", "Övriga externa kostnader", StatementSection.COST),
@@ -143,7 +143,7 @@ _LAST = (
     BookLine("fixed_assets", "Anläggningstillgångar, ej uppdelade", StatementSection.FIXED_ASSETS),
     *(
         BookLine(section.value, name, section)
-        for section, name in SECTION_WORDS.items()
+        for section, name in SECTION_LABELS.items()
         if section not in {*MAIN_SECTIONS, StatementSection.FIXED_ASSETS}
     ),
 )
@@ -178,7 +178,7 @@ DETAIL_KEYS = frozenset({StatementSection.PLACEMENTS.value, *(line.key for line 
 UNBUDGETED_KEYS = DETAIL_KEYS - {FINANCIAL_AUDIT}
 
 
-def line_address(key: str) -> str:
+def line_url_slug(key: str) -> str:
     """Return the last URL segment of the page that lists a line's accounts.
 
     A section's general line has the section's key, and that path shows the whole section.
@@ -191,37 +191,38 @@ LINE_PREFIX = "rad-"
 MEMBER_PREFIX = "member-"
 
 
-def member_key(member_id: int) -> str:
+def member_line_key(member_id: int) -> str:
     """Return the key of the line for what a region or a kommun contributes."""
     return f"{MEMBER_PREFIX}{member_id}"
 
 
-def is_member(key: str) -> bool:
+def is_member_line_key(key: str) -> bool:
     return key.startswith(MEMBER_PREFIX)
 
 
-def member_line(member_id: int, name: str) -> BookLine:
+def build_member_line(member_id: int, name: str) -> BookLine:
     """Build the income line for a member's contribution.
 
     The state's two members share ``STATE``.
     """
-    return BookLine(member_key(member_id), f"Driftbidrag från {name}", StatementSection.INCOME)
+    return BookLine(member_line_key(member_id), f"Driftbidrag från {name}", StatementSection.INCOME)
 
 
-def own_key(line_id: int) -> str:
+def custom_line_key(line_id: int) -> str:
     """Return the key of a line that the association has added."""
     return f"own-{line_id}"
 
 
-def all_lines(added: Iterable[BookLine] = ()) -> dict[str, BookLine]:
+def all_lines(added_lines: Iterable[BookLine] = ()) -> dict[str, BookLine]:
     """Return the standard lines and the added ones, by key, in print order."""
     order = list(StatementSection)
-    found = sorted(
-        [*_FIRST, *added, *_DETAIL_LINES, *_LAST], key=lambda line: order.index(line.section)
+    sorted_lines = sorted(
+        [*_LEADING_LINES, *added_lines, *_DETAIL_LINES, *_TRAILING_LINES],
+        key=lambda line: order.index(line.section),
     )
-    return {line.key: line for line in found}
+    return {line.key: line for line in sorted_lines}
 
 
-def as_read(name: str) -> str:
+def normalize_name(name: str) -> str:
     """Normalize a name for comparison: fold case and variants of spaces and hyphens."""
     return " ".join(fold_for_search(name).casefold().split())

@@ -31,7 +31,7 @@ def whole_kronor(ore: int) -> int:
     return (abs(ore) + 50) // 100 * (-1 if ore < 0 else 1)
 
 
-def rounded(ore: int) -> str:
+def format_whole_kronor(ore: int) -> str:
     """Format öre as whole kronor for running text."""
     return format_kronor(whole_kronor(ore) * 100)
 
@@ -41,14 +41,14 @@ def is_year_end(day: date) -> bool:
     return (day.month, day.day) == (12, 31)
 
 
-def period_words(ends_on: date) -> str:
+def format_period(ends_on: date) -> str:
     """Return "2024", or "2026 till och med 31 augusti"."""
     part = "" if is_year_end(ends_on) else f" till och med {format_day(ends_on, 'd MMMM')}"
     return f"{ends_on.year}{part}"
 
 
 @dataclass(frozen=True, slots=True)
-class Belonging:
+class LinePlacement:
     """The line and activity of an account or object.
 
     An object without a line follows its accounts.
@@ -58,7 +58,7 @@ class Belonging:
     activity: Activity | None = None
 
 
-_NOWHERE = Belonging()
+_UNPLACED = LinePlacement()
 
 
 def find_purpose(line: BookLine, activity: Activity | None) -> Activity | None:
@@ -86,14 +86,14 @@ class AccountPost(NamedTuple):
         return find_purpose(self.line, self.activity)
 
     @property
-    def account_words(self) -> str:
+    def account_label(self) -> str:
         """The account number and name, such as "4010 Insatser"."""
         return f"{self.account} {self.name}".strip()
 
     @property
-    def called(self) -> str:
+    def full_label(self) -> str:
         """The account label followed by the object's name, if any."""
-        return ", ".join(filter(None, (self.account_words, self.object_name)))
+        return ", ".join(filter(None, (self.account_label, self.object_name)))
 
 
 @dataclass(frozen=True)
@@ -116,8 +116,8 @@ class BookOutcome:
     @cached_property
     def lines(self) -> dict[str, int]:
         """Öre by line key. The equity lines exclude the year's result."""
-        booked = ((one.line.key, one.ore) for one in self.posts)
-        return dict(sum_by_key([*booked, (EQUITY_BROUGHT, self.unmoved)]))
+        line_amounts = ((post.line.key, post.ore) for post in self.posts)
+        return dict(sum_by_key([*line_amounts, (EQUITY_BROUGHT, self.unmoved)]))
 
     @property
     def unmoved(self) -> int:
@@ -125,92 +125,102 @@ class BookOutcome:
 
         Programs move a result to equity at once, next year or never; assets less debts is certain.
         """
-        return self.equity - self.result - self._booked[StatementSection.EQUITY]
+        return self.equity - self.result - self._ore_by_section[StatementSection.EQUITY]
 
     def total(self, section: StatementSection) -> int:
         """Return the sum of a section; that of equity holds the year's result."""
-        return self.equity if section is StatementSection.EQUITY else self._booked[section]
+        return self.equity if section is StatementSection.EQUITY else self._ore_by_section[section]
 
     @cached_property
-    def _booked(self) -> Counter[StatementSection]:
-        return sum_by_key((one.line.section, one.ore) for one in self.posts)
+    def _ore_by_section(self) -> Counter[StatementSection]:
+        return sum_by_key((post.line.section, post.ore) for post in self.posts)
 
     @property
     def result(self) -> int:
         """The year's result in öre, negative for a loss."""
-        return -sum(section.sign * self._booked[section] for section in RESULTS)
+        return -sum(section.sign * self._ore_by_section[section] for section in RESULTS)
 
     @property
     def assets(self) -> int:
         """Total assets (summa tillgångar) in öre."""
-        return sum(self._booked[one] for one in ASSETS)
+        return sum(self._ore_by_section[section] for section in ASSETS)
 
     @property
     def equity(self) -> int:
         """Equity (eget kapital) in öre, including the year's result."""
-        return self.assets - sum(self._booked[one] for one in DEBTS)
+        return self.assets - sum(self._ore_by_section[section] for section in DEBTS)
 
 
 @dataclass(frozen=True, slots=True)
-class Placing:
+class BookMapping:
     """The mapping of one book's accounts and objects to report lines.
 
     It uses one dimension only, since every dimension splits the same amounts.
     """
 
-    places: Mapping[str, Belonging]
+    places: Mapping[str, LinePlacement]
     lines: Mapping[str, BookLine]
     names: Mapping[str, str]
     dimension: str
     line_activities: Mapping[str, Activity] = field(default_factory=dict)  # of own lines
 
-    def posts(self, balances: Balances) -> tuple[AccountPost, ...]:
+    def build_posts(self, balances: Balances) -> tuple[AccountPost, ...]:
         """Distribute a year's balances over the report lines, omitting unplaced accounts."""
         objects = {
             key: amounts
             for key, amounts in balances.parts.items()
             if dimension_of(key) == self.dimension
         }
-        parted = {account for amounts in objects.values() for account in amounts}
-        found: list[AccountPost] = []
+        split_accounts = {account for amounts in objects.values() for account in amounts}
+        posts: list[AccountPost] = []
         for account, ore in sorted(balances.amounts.items()):
-            found += self._parted(account, ore, objects if account in parted else {})
-        return tuple(post for post in found if post.ore)
+            posts += self._split_by_object(
+                account, ore, objects if account in split_accounts else {}
+            )
+        return tuple(post for post in posts if post.ore)
 
-    def _parted(
+    def _split_by_object(
         self, account: str, ore: int, objects: Mapping[str, Mapping[str, int]]
     ) -> Iterator[AccountPost]:
         """Yield a post for each object's share of an account, then one for the remainder."""
-        place, name = self.places.get(account, _NOWHERE), self.names.get(account, "")
-        line = self.lines.get(place.line or "")
+        account_placement, name = self.places.get(account, _UNPLACED), self.names.get(account, "")
+        line = self.lines.get(account_placement.line or "")
         if line is None:
             return
         sign = line.section.sign
         for key, amounts in objects.items():
-            if not (part := amounts.get(account)):
+            if not (object_ore := amounts.get(account)):
                 continue
-            own = self.places.get(key, _NOWHERE)
-            own_line = self._line_of_object(own, line)
-            activity = own.activity or place.activity or self.line_activities.get(own_line.key)
+            object_placement = self.places.get(key, _UNPLACED)
+            object_line = self._choose_object_line(object_placement, line)
+            activity = (
+                object_placement.activity
+                or account_placement.activity
+                or self.line_activities.get(object_line.key)
+            )
             object_name = self.names.get(key) or key.partition(":")[2]
-            ore -= part
-            yield AccountPost(account, name, own_line, sign * part, activity, object_name)
+            ore -= object_ore
+            yield AccountPost(account, name, object_line, sign * object_ore, activity, object_name)
         yield AccountPost(
-            account, name, line, sign * ore, place.activity or self.line_activities.get(line.key)
+            account,
+            name,
+            line,
+            sign * ore,
+            account_placement.activity or self.line_activities.get(line.key),
         )
 
-    def _line_of_object(self, place: Belonging, account_line: BookLine) -> BookLine:
+    def _choose_object_line(self, placement: LinePlacement, account_line: BookLine) -> BookLine:
         """Choose the line for an object's share of an account.
 
         A project's salaries stay staff costs: its line takes only costs that have no other kind.
         """
-        line = self.lines.get(place.line or "", account_line)
+        line = self.lines.get(placement.line or "", account_line)
         has_own_kind = (
             account_line.section is StatementSection.COST
             and not account_line.is_for_initiatives
             and account_line.key != OTHER_COST
         )
-        if line.section is not account_line.section or (place.activity and has_own_kind):
+        if line.section is not account_line.section or (placement.activity and has_own_kind):
             return account_line
         return line
 

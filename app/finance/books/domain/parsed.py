@@ -4,7 +4,7 @@ from dataclasses import asdict, dataclass, field
 from datetime import date
 from typing import Any, Self
 
-_RESERVED = {"1": "Kostnadsställe", "2": "Kostnadsbärare", "6": "Projekt"}
+_RESERVED_DIMENSIONS = {"1": "Kostnadsställe", "2": "Kostnadsbärare", "6": "Projekt"}
 
 
 def object_key(dimension: str, code: str) -> str:
@@ -12,7 +12,7 @@ def object_key(dimension: str, code: str) -> str:
     return f"{dimension}:{code}"
 
 
-def is_balance(account: str) -> bool:
+def is_balance_account(account: str) -> bool:
     """Return whether an account is a balance sheet account, in both BAS and Kommun-Bas."""
     return account.startswith(("1", "2"))
 
@@ -43,8 +43,10 @@ class Balances:
     @property
     def amounts(self) -> dict[str, int]:
         """The final balance by account, including 0 for those whose objects cancel out."""
-        parted = {account: 0 for amounts in self.parts.values() for account in amounts}
-        return parted | {key: ore for key, ore in (self.closing | self.results).items() if ore}
+        split_accounts = {account: 0 for amounts in self.parts.values() for account in amounts}
+        return split_accounts | {
+            key: ore for key, ore in (self.closing | self.results).items() if ore
+        }
 
 
 @dataclass(slots=True)
@@ -72,9 +74,11 @@ class ParsedFile:
     unread: list[str] = field(default_factory=list)  # what is neither used nor a sum
     remarks: list[str] = field(default_factory=list)
 
-    def to_place(self, index: int = 0, dimension: str = "") -> list[str]:
+    def list_keys_to_place(self, index: int = 0, dimension: str = "") -> list[str]:
         """Return the accounts with a balance in a year or the one before, then their objects."""
-        years = [self.years[one] for one in (index, index - 1) if one in self.years]
+        years = [
+            self.years[year_index] for year_index in (index, index - 1) if year_index in self.years
+        ]
         accounts = {key for year in years for key in year.amounts}
         accounts |= {key for year in years for key, ore in year.opening.items() if ore}
         objects = {key for year in years for key in year.parts if dimension_of(key) == dimension}
@@ -83,8 +87,12 @@ class ParsedFile:
     def used_dimensions(self) -> dict[str, str]:
         """Return the names of the dimensions whose objects have amounts, the likeliest first."""
         used = {dimension_of(key) for year in self.years.values() for key in year.parts}
-        order = sorted(used, key=lambda one: (one != "6", one == "1", one))
-        return {one: self.dimensions.get(one) or _RESERVED.get(one, one) for one in order}
+        order = sorted(used, key=lambda dimension: (dimension != "6", dimension == "1", dimension))
+        return {
+            dimension: self.dimensions.get(dimension)
+            or _RESERVED_DIMENSIONS.get(dimension, dimension)
+            for dimension in order
+        }
 
     def facts(self) -> list[tuple[str, object]]:
         """List the file's metadata as (label, value) pairs; a value may be empty."""
@@ -102,30 +110,36 @@ class ParsedFile:
             ("Rubriker", ", ".join(self.headings)),
         ]
 
-    def called(self, key: str) -> str:
+    def format_label(self, key: str) -> str:
         """Return "4010 Insatser" for an account, or "101 Orangeriet" for an object."""
         return f"{key.split(':', 1)[-1]} {self.names.get(key, '')}".strip()
 
-    def stored(self) -> dict[str, Any]:
+    def to_json(self) -> dict[str, Any]:
         """Serialize to a JSON-compatible dict."""
-        years = {str(index): _with_days_written(asdict(one)) for index, one in self.years.items()}
-        return _with_days_written(asdict(self)) | {"years": years}
+        years = {
+            str(index): _serialize_dates(asdict(balances)) for index, balances in self.years.items()
+        }
+        return _serialize_dates(asdict(self)) | {"years": years}
 
     @classmethod
-    def restored(cls, stored: dict[str, Any]) -> Self:
+    def from_json(cls, stored: dict[str, Any]) -> Self:
         """Deserialize the output of ``to_json``."""
         years = {
-            int(index): Balances(**_with_days_read(one)) for index, one in stored["years"].items()
+            int(index): Balances(**_deserialize_dates(year_fields))
+            for index, year_fields in stored["years"].items()
         }
-        return cls(**_with_days_read(stored) | {"years": years})
+        return cls(**_deserialize_dates(stored) | {"years": years})
 
 
-def _with_days_written(values: dict[str, Any]) -> dict[str, Any]:
-    return {key: str(one) if isinstance(one, date) else one for key, one in values.items()}
-
-
-def _with_days_read(values: dict[str, Any]) -> dict[str, Any]:
+def _serialize_dates(values: dict[str, Any]) -> dict[str, Any]:
     return {
-        key: date.fromisoformat(one) if one and key.endswith("_on") else one
-        for key, one in values.items()
+        key: str(field_value) if isinstance(field_value, date) else field_value
+        for key, field_value in values.items()
+    }
+
+
+def _deserialize_dates(values: dict[str, Any]) -> dict[str, Any]:
+    return {
+        key: date.fromisoformat(field_value) if field_value and key.endswith("_on") else field_value
+        for key, field_value in values.items()
     }

@@ -8,9 +8,9 @@ from app.finance.books.domain.lines import (
     STRUCTURAL,
     BookLine,
     StatementSection,
-    as_read,
+    normalize_name,
 )
-from app.finance.books.domain.outcome import Belonging
+from app.finance.books.domain.outcome import LinePlacement
 from app.finance.books.domain.parsed import ParsedFile, dimension_of
 from app.funding.applications.domain import InitiativeDirection
 from app.funding.ledger.domain.activities import Activity, build_project_activity
@@ -18,38 +18,41 @@ from app.funding.ledger.domain.activities import Activity, build_project_activit
 _COST_CENTRES = "1"  # the dimension that SIE reserves for them
 
 
-def suggest_place(
+def suggest_placement(
     parsed: ParsedFile,
     chart: AccountChart,
     key: str,
     lines: Mapping[str, BookLine],
     activities: Sequence[Activity],
-) -> Belonging:
+) -> LinePlacement:
     """Suggest a report line and, for a cost, an activity for an account or object."""
-    line = charts.suggested_line(parsed, chart, key, lines)
-    if charts.section_of(parsed, chart, key) is not StatementSection.COST:
-        return Belonging(line)
-    activity = _find_namesake(parsed.names.get(key, ""), activities)
+    line = charts.suggest_line(parsed, chart, key, lines)
+    if charts.guess_section(parsed, chart, key) is not StatementSection.COST:
+        return LinePlacement(line)
+    activity = _find_activity_by_name(parsed.names.get(key, ""), activities)
     if activity is None:
         is_ambiguous = any(
-            as_read(known.name) == as_read(parsed.names.get(key, "")) for known in activities
+            normalize_name(candidate.name) == normalize_name(parsed.names.get(key, ""))
+            for candidate in activities
         )
-        return Belonging(
+        return LinePlacement(
             line, None if is_ambiguous else _suggest_project(parsed, chart, key, lines)
         )
-    keeps_line = charts.names_direction(parsed, key)
-    return Belonging(line if keeps_line else activity.direction.value, activity)
+    keeps_line = charts.is_direction_in_name(parsed, key)
+    return LinePlacement(line if keeps_line else activity.direction.value, activity)
 
 
-def _find_namesake(name: str, activities: Sequence[Activity]) -> Activity | None:
+def _find_activity_by_name(name: str, activities: Sequence[Activity]) -> Activity | None:
     """Return the activity with the closest name, preferring grants to own projects."""
     granted = {activity: activity.name for activity in activities if activity.is_funded}
-    taken = set(granted.values())
-    projects = {activity: activity.name for activity in activities if activity.name not in taken}
-    return charts.suggested_initiative(name, granted | projects)
+    granted_names = set(granted.values())
+    projects = {
+        activity: activity.name for activity in activities if activity.name not in granted_names
+    }
+    return charts.suggest_initiative(name, granted | projects)
 
 
-def name_project(parsed: ParsedFile, key: str) -> str:
+def suggest_project_name(parsed: ParsedFile, key: str) -> str:
     """Return the name for an own project created from an account or an object."""
     return parsed.names.get(key) or key.split(":", 1)[-1]
 
@@ -60,14 +63,17 @@ def _suggest_project(
     """Return a new own project for an object, unless it looks like a part of the office."""
     if not dimension_of(key):
         return None
-    name = name_project(parsed, key)
-    if charts.line_by_name(name.lower(), StatementSection.COST, lines) not in {None, *FRAME_LINES}:
+    name = suggest_project_name(parsed, key)
+    if charts.find_line_by_name(name.lower(), StatementSection.COST, lines) not in {
+        None,
+        *FRAME_LINES,
+    }:
         return None
     cost_lines = {
-        charts.suggested_line(parsed, chart, account, lines)
+        charts.suggest_line(parsed, chart, account, lines)
         for year in parsed.years.values()
         for account in year.parts.get(key, ())
-        if charts.section_of(parsed, chart, account) is StatementSection.COST
+        if charts.guess_section(parsed, chart, account) is StatementSection.COST
     }
     if not cost_lines or (dimension_of(key) == _COST_CENTRES and cost_lines - {*FRAME_LINES}):
         return None

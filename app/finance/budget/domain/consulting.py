@@ -21,14 +21,14 @@ class Stance(StrEnum):
     ABSTAINS = "abstains"
 
 
-STANCE_WORDS = {
+STANCE_LABELS = {
     Stance.AGREES: "Tillstyrker",
     Stance.REMARKS: "Tillstyrker med synpunkter",
     Stance.OBJECTS: "Avstyrker",
     Stance.ABSTAINS: "Avstår från att yttra sig",
 }
 # Each answer is a record in the register, and an e-mail. The office can always enter one.
-LINK_OUTLASTS = timedelta(days=60)  # after the last day to answer
+LINK_GRACE_PERIOD = timedelta(days=60)  # after the last day to answer
 ANSWERS_BY_LINK = Limit("consultation", 10, timedelta(days=90), "Svaret har ändrats många gånger.")
 NEEDS_TEXT = frozenset({Stance.REMARKS, Stance.OBJECTS})
 
@@ -45,57 +45,72 @@ class Answer:
     @property
     def words(self) -> str:
         """The answer as text for the case register."""
-        head = f"{STANCE_WORDS[self.stance]}. Lämnat {self.answered_on} av {self.answered_by}."
-        return f"{head}\n\n{self.text}".strip()
+        heading = f"{STANCE_LABELS[self.stance]}. Lämnat {self.answered_on} av {self.answered_by}."
+        return f"{heading}\n\n{self.text}".strip()
 
 
 def summary(answers: Sequence[Answer | None]) -> str:
     """Describe in Swedish how many members have answered, and with which stances."""
-    given = [one.stance for one in answers if one]
-    said = ", ".join(
-        f"{given.count(stance)} {words.lower()}"
-        for stance, words in STANCE_WORDS.items()
-        if stance in given
+    stances = [answer.stance for answer in answers if answer]
+    counts_text = ", ".join(
+        f"{stances.count(stance)} {label.lower()}"
+        for stance, label in STANCE_LABELS.items()
+        if stance in stances
     )
-    return f"{len(given)} av {len(answers)} medlemmar har svarat{': ' if said else ''}{said}."
+    return (
+        f"{len(stances)} av {len(answers)} medlemmar har "
+        f"svarat{': ' if counts_text else ''}{counts_text}."
+    )
 
 
-def changes(sent: BudgetPlan, now: BudgetPlan) -> str:
+def describe_budget_changes(sent_plan: BudgetPlan, current_plan: BudgetPlan) -> str:
     """Return a notice if the budget has changed since it was sent out, otherwise ""."""
-    then, since = ({item[:2]: ore for item, ore in one.amounts.items()} for one in (sent, now))
-    if then == since:
+    sent_amounts, current_amounts = (
+        {amount_key[:2]: ore for amount_key, ore in plan.amounts.items()}
+        for plan in (sent_plan, current_plan)
+    )
+    if sent_amounts == current_amounts:
         return ""
     results = [
-        f"{year} från {format_kronor(sent.result(year))} till {format_kronor(now.result(year))}"
-        for year in now.years
-        if sent.result(year) != now.result(year)
+        f"{year} från {format_kronor(sent_plan.result(year))} till "
+        f"{format_kronor(current_plan.result(year))}"
+        for year in current_plan.years
+        if sent_plan.result(year) != current_plan.result(year)
     ]
-    what = f"har ändrats: {join_words(results)}" if results else "är detsamma"
+    result_text = f"har ändrats: {join_words(results)}" if results else "är detsamma"
     return (
         "Budgeten har ändrats sedan förslaget skickades ut, och svaren gäller förslaget som det "
         "var då. "
-        f"Resultatet {what}."
+        f"Resultatet {result_text}."
     )
 
 
-def chapters(
-    year: int, sent_on: date, views: Sequence[tuple[str, Answer | None]], changed: str = ""
+def build_annex_chapters(
+    year: int, sent_on: date, views: Sequence[tuple[str, Answer | None]], change_notice: str = ""
 ) -> list[Chapter]:
     """Build the annex chapters: a table of the answers, then each member's own text."""
     rows = tuple(
         Row(
-            f"view-{at}",
+            f"view-{index}",
             member,
-            (Cell(STANCE_WORDS[one.stance]), Cell(str(one.answered_on)), Cell(one.answered_by))
-            if one
+            (
+                Cell(STANCE_LABELS[answer.stance]),
+                Cell(str(answer.answered_on)),
+                Cell(answer.answered_by),
+            )
+            if answer
             else (Cell("Har inte svarat"), Cell("–"), Cell("–")),
         )
-        for at, (member, one) in enumerate(views)
+        for index, (member, answer) in enumerate(views)
     )
     lead = (
         f"Förslaget till budget för {year} gick ut till medlemmarna den {format_day(sent_on)}. "
-        f"{summary([one for _, one in views])} {changed}"
+        f"{summary([answer for _, answer in views])} {change_notice}"
     ).strip()
     table = Table("views", "Medlemmarnas svar", ("Medlem", "Svar", "Datum", "Lämnat av"), rows)
-    own = [Chapter(member, (one.text,), level=2) for member, one in views if one and one.text]
-    return [Chapter("Medlemssamråd", (lead, table)), *own]
+    member_chapters = [
+        Chapter(member, (answer.text,), level=2)
+        for member, answer in views
+        if answer and answer.text
+    ]
+    return [Chapter("Medlemssamråd", (lead, table)), *member_chapters]

@@ -10,6 +10,7 @@ from datetime import date
 from enum import StrEnum
 from typing import NamedTuple, TypeVar
 
+from app.finance.books.domain.book_tables import kronor_cell
 from app.finance.books.domain.lines import (
     FRAME_LINES,
     RESULTS,
@@ -17,20 +18,19 @@ from app.finance.books.domain.lines import (
     UNBUDGETED_KEYS,
     BookLine,
     StatementSection,
-    is_member,
+    is_member_line_key,
 )
 from app.finance.books.domain.outcome import find_purpose
-from app.finance.books.domain.showing import printed
 from app.funding.figures.domain.exhibits import Row, RowWeight, Table
 from app.funding.ledger.domain.activities import Activity
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor, sum_by_key
 
 K = TypeVar("K")
-YEARS = range(3)  # the year of the budget, and its two plan years
-LUMP = "contributions"  # the line for contributions that are not told apart by member
-MOST_ROWS = 200
-NOTHING: tuple[int, ...] = (0, 0, 0)
+YEAR_OFFSETS = range(3)  # the year of the budget, and its two plan years
+LUMP_SUM_LINE = "contributions"  # the line for contributions that are not told apart by member
+MAX_ROWS = 200
+ZERO_AMOUNTS: tuple[int, ...] = (0, 0, 0)
 
 
 class BudgetState(StrEnum):
@@ -57,7 +57,7 @@ class Group(StrEnum):
     OTHER = "finansiellt"
 
 
-GROUP_WORDS = {
+GROUP_LABELS = {
     Group.INCOME: "Intäkter",
     Group.INITIATIVES: "Insatser",
     Group.OWN: "Förbundets egna kostnader",
@@ -72,35 +72,35 @@ def group_of(line: BookLine) -> Group:
     return Group.INCOME if line.section is StatementSection.INCOME else Group.OTHER
 
 
-def shown_sign(line: BookLine) -> int:
+def display_sign(line: BookLine) -> int:
     """Return −1 for a cost in the group that mixes incomes and costs, otherwise 1."""
     return -line.section.sign if group_of(line) is Group.OTHER else 1
 
 
 def is_contribution(line: str) -> bool:
     """Return whether a line holds members' contributions."""
-    return line in {STATE, LUMP} or is_member(line)
+    return line in {STATE, LUMP_SUM_LINE} or is_member_line_key(line)
 
 
-def budgeted(lines: Mapping[str, BookLine]) -> dict[str, BookLine]:
+def filter_budget_lines(lines: Mapping[str, BookLine]) -> dict[str, BookLine]:
     """Return the lines that can be budgeted; extraordinary items cannot."""
-    wanted = set(RESULTS) - {StatementSection.EXTRAORDINARY}
+    sections = set(RESULTS) - {StatementSection.EXTRAORDINARY}
     return {
-        key: one
-        for key, one in lines.items()
-        if one.section in wanted and key not in UNBUDGETED_KEYS
+        key: line
+        for key, line in lines.items()
+        if line.section in sections and key not in UNBUDGETED_KEYS
     }
 
 
-def folded(name: str) -> str:
+def fold_name(name: str) -> str:
     """Normalize case and whitespace in a name, for comparison."""
     return " ".join(name.casefold().split())
 
 
 def are_alike(name: str, other: str) -> bool:
     """Say whether one name has all the words of the other."""
-    own, others = (set(re.findall(r"\w+", one.casefold())) for one in (name, other))
-    return own <= others or others <= own
+    name_words, other_words = (set(re.findall(r"\w+", text.casefold())) for text in (name, other))
+    return name_words <= other_words or other_words <= name_words
 
 
 class BudgetItem(NamedTuple):
@@ -134,14 +134,14 @@ class BudgetItem(NamedTuple):
             )
         return f"{self.line}-{hashlib.sha256(self.name.encode()).hexdigest()[:10]}"
 
-    def field(self, at: int) -> str:
+    def field(self, year_offset: int) -> str:
         """Return the name of its field for one of the three years."""
-        return f"{self.key}-{at}"
+        return f"{self.key}-{year_offset}"
 
     def label(self, lines: Mapping[str, BookLine]) -> str:
         """Return the row's display name."""
-        whole = lines[self.line].name
-        return self.name or (f"{whole}, ej fördelat" if self.line in FRAME_LINES else whole)
+        line_name = lines[self.line].name
+        return self.name or (f"{line_name}, ej fördelat" if self.line in FRAME_LINES else line_name)
 
     @property
     def is_initiative(self) -> bool:
@@ -160,52 +160,63 @@ class BudgetItem(NamedTuple):
 Amounts = Mapping[BudgetItem, tuple[int, ...]]
 
 
-def in_order(items: Iterable[BudgetItem], lines: Mapping[str, BookLine]) -> list[BudgetItem]:
+def sort_items(items: Iterable[BudgetItem], lines: Mapping[str, BookLine]) -> list[BudgetItem]:
     """Sort rows in print order: by line, with named parts before the line's remainder."""
     order = list(lines)
-    return sorted(items, key=lambda one: (order.index(one.line), not one.name, folded(one.name)))
+    return sorted(
+        items, key=lambda item: (order.index(item.line), not item.name, fold_name(item.name))
+    )
 
 
-def grouped(
+def group_items(
     items: Iterable[BudgetItem], lines: Mapping[str, BookLine]
 ) -> dict[Group, list[BudgetItem]]:
     """Group rows by budget group, each in print order."""
-    every = in_order(items, lines)
-    return {one: [item for item in every if group_of(lines[item.line]) is one] for one in Group}
-
-
-def to_write(
-    amounts: Amounts, granted: Iterable[BudgetItem], lines: Mapping[str, BookLine]
-) -> Amounts:
-    """Add an empty row to a draft for each line and granted initiative that it lacks."""
-    found = dict.fromkeys(map(BudgetItem, lines), NOTHING) | dict(amounts)
-    lacking = [item for item in granted if not any(one.is_same(item) for one in found)]
-    return dict.fromkeys(lacking, NOTHING) | found
-
-
-def sums(lines: Mapping[str, BookLine]) -> dict[str, dict[str, int]]:
-    """Define the running sums in the budget form, each as {line key: sign}."""
+    sorted_items = sort_items(items, lines)
     return {
-        "Intäkter": {
-            key: 1 for key, one in lines.items() if one.section is StatementSection.INCOME
-        },
-        "Kostnader": {key: 1 for key, one in lines.items() if one.section is StatementSection.COST},
-        "Varav insatser": {key: 1 for key, line in lines.items() if line.is_for_initiatives},
-        "Resultat": {key: -one.section.sign for key, one in lines.items()},
+        group: [item for item in sorted_items if group_of(lines[item.line]) is group]
+        for group in Group
     }
 
 
-def check(amounts: Amounts, lines: Mapping[str, BookLine]) -> None:
+def add_empty_rows(
+    amounts: Amounts, granted_items: Iterable[BudgetItem], lines: Mapping[str, BookLine]
+) -> Amounts:
+    """Add an empty row to a draft for each line and granted initiative that it lacks."""
+    all_amounts = dict.fromkeys(map(BudgetItem, lines), ZERO_AMOUNTS) | dict(amounts)
+    missing_items = [
+        item
+        for item in granted_items
+        if not any(existing.is_same(item) for existing in all_amounts)
+    ]
+    return dict.fromkeys(missing_items, ZERO_AMOUNTS) | all_amounts
+
+
+def build_sum_definitions(lines: Mapping[str, BookLine]) -> dict[str, dict[str, int]]:
+    """Define the running sums in the budget form, each as {line key: sign}."""
+    return {
+        "Intäkter": {
+            key: 1 for key, line in lines.items() if line.section is StatementSection.INCOME
+        },
+        "Kostnader": {
+            key: 1 for key, line in lines.items() if line.section is StatementSection.COST
+        },
+        "Varav insatser": {key: 1 for key, line in lines.items() if line.is_for_initiatives},
+        "Resultat": {key: -line.section.sign for key, line in lines.items()},
+    }
+
+
+def require_valid_amounts(amounts: Amounts, lines: Mapping[str, BookLine]) -> None:
     """Reject too many rows, unknown lines, negative amounts and fractions of a krona."""
-    if len(amounts) > MOST_ROWS:
-        raise DomainError("budget.many", most=MOST_ROWS)
-    for item, years in amounts.items():
+    if len(amounts) > MAX_ROWS:
+        raise DomainError("budget.many", most=MAX_ROWS)
+    for item, yearly_amounts in amounts.items():
         if item.line not in lines:
             raise DomainError("budget.no_line", row=item.name or item.line)
-        for at, ore in enumerate(years):
+        for year_offset, ore in enumerate(yearly_amounts):
             if ore < 0 or ore % 100:
                 code = "budget.negative" if ore < 0 else "budget.ore"
-                raise DomainError(code, field=item.field(at), row=item.label(lines))
+                raise DomainError(code, field=item.field(year_offset), row=item.label(lines))
 
 
 @dataclass(frozen=True, slots=True)
@@ -244,22 +255,28 @@ class BudgetPlan:
         state = f"fastställd {self.decided_on}, {self.reference}" if self.adopted else "förslag"
         return f"version {self.number}, {state}"
 
-    def _of(self, year: int | None) -> Iterator[tuple[BudgetItem, int]]:
-        at = (year or self.year) - self.year
-        return ((item, years[at]) for item, years in self.amounts.items() if at in YEARS)
+    def _iter_year_amounts(self, year: int | None) -> Iterator[tuple[BudgetItem, int]]:
+        year_offset = (year or self.year) - self.year
+        return (
+            (item, years[year_offset])
+            for item, years in self.amounts.items()
+            if year_offset in YEAR_OFFSETS
+        )
 
-    def _summed(self, year: int | None, key: Callable[[BudgetItem], K | None]) -> dict[K, int]:
+    def _sum_by(self, year: int | None, key: Callable[[BudgetItem], K | None]) -> dict[K, int]:
         return sum_by_key(
-            (name, ore) for item, ore in self._of(year) if ore and (name := key(item))
+            (group_key, ore)
+            for item, ore in self._iter_year_amounts(year)
+            if ore and (group_key := key(item))
         )
 
     def by_line(self, year: int | None = None) -> dict[str, int]:
         """Return öre by the key of the line, in its own year or in a plan year."""
-        return self._summed(year, lambda item: item.line)
+        return self._sum_by(year, lambda item: item.line)
 
     def total(self, section: StatementSection, year: int | None = None) -> int:
         """Return the sum of a row of the resultaträkning."""
-        return self._summed(year, lambda item: self.lines[item.line].section).get(section, 0)
+        return self._sum_by(year, lambda item: self.lines[item.line].section).get(section, 0)
 
     def result(self, year: int | None = None) -> int:
         """Return the budgeted result, negative for a loss."""
@@ -267,35 +284,47 @@ class BudgetPlan:
 
     def for_initiatives(self, year: int | None = None) -> int:
         """Return the total budgeted for initiatives."""
-        return sum(ore for item, ore in self._of(year) if self.lines[item.line].is_for_initiatives)
+        return sum(
+            ore
+            for item, ore in self._iter_year_amounts(year)
+            if self.lines[item.line].is_for_initiatives
+        )
 
     def frame(self, year: int | None = None) -> int:
         """Return the initiative budget that can be granted to applications (rule FRAME)."""
-        rows = ((item, ore) for item, ore in self._of(year) if item.line in FRAME_LINES)
+        rows = (
+            (item, ore) for item, ore in self._iter_year_amounts(year) if item.line in FRAME_LINES
+        )
         return sum(ore for item, ore in rows if item.name not in self.reserved)
 
     def contributions(self, year: int | None = None) -> int:
         """Return the total of the members' budgeted contributions."""
-        return sum(ore for item, ore in self._of(year) if is_contribution(item.line))
+        return sum(ore for item, ore in self._iter_year_amounts(year) if is_contribution(item.line))
 
     @property
     def years(self) -> list[int]:
         """The budget year and the two plan years."""
-        return [self.year + at for at in YEARS]
+        return [self.year + year_offset for year_offset in YEAR_OFFSETS]
 
     @property
     def planned_years(self) -> list[int]:
         """The years filled in by hand; grants and contributions are added automatically."""
-        own = [one for one in self.amounts if group_of(self.lines[one.line]) is Group.OWN]
-        rows = [self.amounts[one] for one in own or self.amounts]
-        return [self.year + at for at in YEARS if not at or any(one[at] for one in rows)]
+        own_cost_items = [
+            item for item in self.amounts if group_of(self.lines[item.line]) is Group.OWN
+        ]
+        rows = [self.amounts[item] for item in own_cost_items or self.amounts]
+        return [
+            self.year + year_offset
+            for year_offset in YEAR_OFFSETS
+            if not year_offset or any(yearly_amounts[year_offset] for yearly_amounts in rows)
+        ]
 
     @property
     def clause(self) -> str:
         """Return the att-sats that adopts this version and no other."""
-        which = f" (version {self.number})" if self.number > 1 else ""
+        version_suffix = f" (version {self.number})" if self.number > 1 else ""
         return (
-            f"fastställa budgeten för {self.year}{which} med intäkter på "
+            f"fastställa budgeten för {self.year}{version_suffix} med intäkter på "
             f"{format_kronor(self.total(StatementSection.INCOME))} och kostnader på "
             f"{format_kronor(self.total(StatementSection.COST))}, "
             f"varav {format_kronor(self.for_initiatives())} till "
@@ -306,78 +335,116 @@ class BudgetPlan:
     def in_short(self) -> str:
         """The budget's sums as a plain-text table."""
         rows = [row for row in self.table.rows if row.weight is RowWeight.SUM]
-        cells = [self.table.columns, *((r.label, *(c.text for c in r.cells)) for r in rows)]
-        return "\n".join(" | ".join(one) for one in cells).replace("Post", "Kronor", 1)
+        cells = [
+            self.table.columns,
+            *((row.label, *(cell.text for cell in row.cells)) for row in rows),
+        ]
+        return "\n".join(" | ".join(texts) for texts in cells).replace("Post", "Kronor", 1)
 
     @property
     def table(self) -> Table:
         """The budget as a printable table."""
         rows: list[Row] = []
-        for group, items in grouped(self.amounts, self.lines).items():
-            heading = GROUP_WORDS[group]
-            own = {
-                item: [ore * shown_sign(self.lines[item.line]) for ore in self.amounts[item]]
+        for group, items in group_items(self.amounts, self.lines).items():
+            heading = GROUP_LABELS[group]
+            amounts_by_item = {
+                item: [ore * display_sign(self.lines[item.line]) for ore in self.amounts[item]]
                 for item in items
             }
-            if own:
+            if amounts_by_item:
                 rows.append(Row(f"{group}-rubrik", heading, weight=RowWeight.HEADING))
-                rows += [_row(one.field(0), one.label(self.lines), own[one]) for one in own]
-                sums = [sum(years[at] for years in own.values()) for at in YEARS]
-                rows.append(_row(group, f"Summa {heading.lower()}", sums, RowWeight.SUM))
+                rows += [
+                    _build_row(item.field(0), item.label(self.lines), amounts_by_item[item])
+                    for item in amounts_by_item
+                ]
+                sums = [
+                    sum(years[year_offset] for years in amounts_by_item.values())
+                    for year_offset in YEAR_OFFSETS
+                ]
+                rows.append(_build_row(group, f"Summa {heading.lower()}", sums, RowWeight.SUM))
             if group is Group.OWN:
                 costs = [self.total(StatementSection.COST, year) for year in self.years]
-                rows.append(_row("kostnader", "Summa kostnader", costs, RowWeight.SUM))
-        rows.append(_row("resultat", "Resultat", map(self.result, self.years), RowWeight.SUM))
-        columns = ("Post", f"Budget {self.year}", *(f"Plan {one}" for one in self.years[1:]))
+                rows.append(_build_row("kostnader", "Summa kostnader", costs, RowWeight.SUM))
+        rows.append(_build_row("resultat", "Resultat", map(self.result, self.years), RowWeight.SUM))
+        columns = (
+            "Post",
+            f"Budget {self.year}",
+            *(f"Plan {plan_year}" for plan_year in self.years[1:]),
+        )
         caption = f"Budget {self.year} med plan för två år, kronor"
         return Table("budget", caption, columns, tuple(rows), f"Budgeten är {self.words}.")
 
 
-def _row(key: str, label: str, years: Iterable[int], weight: RowWeight = RowWeight.PLAIN) -> Row:
-    return Row(key, label, tuple(map(printed, years)), weight)
+def _build_row(
+    key: str, label: str, yearly_amounts: Iterable[int], weight: RowWeight = RowWeight.PLAIN
+) -> Row:
+    return Row(key, label, tuple(map(kronor_cell, yearly_amounts)), weight)
 
 
-def rolled(before: BudgetPlan, year: int) -> dict[BudgetItem, tuple[int, ...]]:
+def roll_forward(earlier_plan: BudgetPlan, year: int) -> dict[BudgetItem, tuple[int, ...]]:
     """Roll an earlier budget forward to a year, repeating its last planned year as needed.
 
     An initiative ends with the plan, and its money goes to the unallocated part of its line.
     """
-    last = before.planned_years[-1] - before.year
-    found: dict[BudgetItem, list[int]] = {}
-    for item, years in before.amounts.items():
-        for at in YEARS:
-            source = year + at - before.year
-            ended = source > last and item.line in FRAME_LINES
-            row = found.setdefault(BudgetItem(item.line) if ended else item, [*NOTHING])
-            row[at] += years[min(source, last)]
-    return {item: tuple(years) for item, years in found.items()}
+    last_offset = earlier_plan.planned_years[-1] - earlier_plan.year
+    rolled_amounts: dict[BudgetItem, list[int]] = {}
+    for item, years in earlier_plan.amounts.items():
+        for year_offset in YEAR_OFFSETS:
+            source_offset = year + year_offset - earlier_plan.year
+            has_ended = source_offset > last_offset and item.line in FRAME_LINES
+            row = rolled_amounts.setdefault(
+                BudgetItem(item.line) if has_ended else item, [*ZERO_AMOUNTS]
+            )
+            row[year_offset] += years[min(source_offset, last_offset)]
+    return {item: tuple(years) for item, years in rolled_amounts.items()}
 
 
-def with_granted(amounts: Amounts, granted: Amounts) -> dict[BudgetItem, tuple[int, ...]]:
+def apply_grants(amounts: Amounts, granted: Amounts) -> dict[BudgetItem, tuple[int, ...]]:
     """Set each initiative's row to its grant, taking increases from the unallocated funds."""
-    found = dict(amounts)
+    new_amounts = dict(amounts)
     for item, years in granted.items():
-        had = found.pop(next((one for one in found if one.is_same(item)), item), NOTHING)
-        found[item] = tuple(-(-max(years[at], 0) // 100) * 100 or had[at] for at in YEARS)
-        for at in YEARS:
-            more = found[item][at] - had[at]
-            for line in sorted(FRAME_LINES, key=lambda one: one != item.line):
-                rest = [*found.get(BudgetItem(line), NOTHING)]
-                taken = min(more, rest[at])
-                rest[at], more = rest[at] - taken, more - taken
-                found[BudgetItem(line)] = tuple(rest)
-    return found
+        previous_amounts = new_amounts.pop(
+            next((existing for existing in new_amounts if existing.is_same(item)), item),
+            ZERO_AMOUNTS,
+        )
+        new_amounts[item] = tuple(
+            -(-max(years[year_offset], 0) // 100) * 100 or previous_amounts[year_offset]
+            for year_offset in YEAR_OFFSETS
+        )
+        for year_offset in YEAR_OFFSETS:
+            increase = new_amounts[item][year_offset] - previous_amounts[year_offset]
+            for line in sorted(FRAME_LINES, key=lambda frame_line: frame_line != item.line):
+                unallocated = [*new_amounts.get(BudgetItem(line), ZERO_AMOUNTS)]
+                deducted = min(increase, unallocated[year_offset])
+                unallocated[year_offset], increase = (
+                    unallocated[year_offset] - deducted,
+                    increase - deducted,
+                )
+                new_amounts[BudgetItem(line)] = tuple(unallocated)
+    return new_amounts
 
 
-def with_contributions(
-    amounts: Amounts, paid: Mapping[str, int]
+def apply_contributions(
+    amounts: Amounts, ore_by_line: Mapping[str, int]
 ) -> dict[BudgetItem, tuple[int, ...]]:
     """Put the members' contributions on their lines; plan years follow unless they differ."""
-    found = dict(amounts)
-    theirs = [*(one for one in amounts if is_contribution(one.line)), *map(BudgetItem, paid)]
-    had = [[amounts.get(one, NOTHING)[at] for one in theirs] for at in YEARS]
-    follows = [one == had[0] or not any(one) for one in had]
-    for item in theirs if paid else ():
-        ore = 0 if item.name else paid.get(item.line, 0)
-        found[item] = tuple(ore if follows[at] else amounts.get(item, NOTHING)[at] for at in YEARS)
-    return found
+    new_amounts = dict(amounts)
+    contribution_items = [
+        *(item for item in amounts if is_contribution(item.line)),
+        *map(BudgetItem, ore_by_line),
+    ]
+    previous_by_year = [
+        [amounts.get(item, ZERO_AMOUNTS)[year_offset] for item in contribution_items]
+        for year_offset in YEAR_OFFSETS
+    ]
+    follows_first_year = [
+        year_amounts == previous_by_year[0] or not any(year_amounts)
+        for year_amounts in previous_by_year
+    ]
+    for item in contribution_items if ore_by_line else ():
+        ore = 0 if item.name else ore_by_line.get(item.line, 0)
+        new_amounts[item] = tuple(
+            ore if follows_first_year[year_offset] else amounts.get(item, ZERO_AMOUNTS)[year_offset]
+            for year_offset in YEAR_OFFSETS
+        )
+    return new_amounts

@@ -10,7 +10,7 @@ from flask import Blueprint, flash, render_template, request, url_for
 from app.finance.activities.queries import read_activities
 from app.finance.budget import queries
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET
-from app.finance.budget.forms import ForecastForm, Sent, TieForm
+from app.finance.budget.forms import ForecastForm, FormData, TieForm
 from app.finance.budget.services import following_up
 from app.finance.ledger.queries import Sources, read_outlook
 from app.funding.figures.services import render_workbook
@@ -24,21 +24,25 @@ from app.kernel.http.forms import VersionForm
 from app.kernel.http.web import ViewResponse, download_xlsx, flash_and_redirect, year_tabs
 
 
-def of_year(endpoint: str, year: int) -> dict[str, Any]:
+def build_year_context(endpoint: str, year: int) -> dict[str, Any]:
     """Build the template context of a year page: year tabs, and whether the user may edit."""
-    years = queries.years(db.session(), queries.known_year(year))
+    years = queries.list_years(db.session(), queries.require_budget_year(year))
     tabs = year_tabs(years, year, endpoint)
     return {"year": year, "years": tabs, "handles": require_actor().may(HANDLE_BUDGET)}
 
 
-def press(
-    done: str, service: Callable[..., object], *, versioned: bool = True, **given: Any
+def run_button_action(
+    success_message: str,
+    service: Callable[..., object],
+    *,
+    versioned: bool = True,
+    **service_kwargs: Any,
 ) -> None:
     """Run the service behind a button, and flash its success message or its errors."""
     form = VersionForm()
     version = {"version": form.expected_version} if versioned else {}
-    if form.run_service(service, actor=require_actor(), **version, **given):
-        flash(done, "success")
+    if form.run_service(service, actor=require_actor(), **version, **service_kwargs):
+        flash(success_message, "success")
     form.flash_errors()
 
 
@@ -57,16 +61,19 @@ def index() -> ViewResponse:
 @requires(SEE_BUDGET)
 def year(year: int) -> ViewResponse:
     """Show a year's budget, outcome and forecast in one table."""
-    session, around = db.session(), of_year("outlook.year", year)
-    money = Sources.read(session, year - 1, year)
-    found, rows = money.outlook(year), url_for("outlook.row", year=year, key="-").removesuffix("-")
+    session, year_context = db.session(), build_year_context("outlook.year", year)
+    sources = Sources.read(session, year - 1, year)
+    outlook, row_url_prefix = (
+        sources.outlook(year),
+        url_for("outlook.row", year=year, key="-").removesuffix("-"),
+    )
     return render_template(
         "finance/budget/outlook.html",
-        found=found,
-        money=found.table(lambda row, column: f"{rows}{row}#{column}"),
-        hindsight=money.hindsight(year),
-        unknown=found.paid_unknown,
-        **around,
+        found=outlook,
+        money=outlook.table(lambda row, column: f"{row_url_prefix}{row}#{column}"),
+        hindsight=sources.hindsight(year),
+        unknown=outlook.paid_unknown,
+        **year_context,
     )
 
 
@@ -74,50 +81,60 @@ def year(year: int) -> ViewResponse:
 @requires(SEE_BUDGET)
 def row(year: int, key: str) -> ViewResponse:
     """Show the amounts that make up each cell of a row in the year's table."""
-    return _Row(year, key).page()
+    return _RowPage(year, key).render()
 
 
 @pages.post(_ROW)
 @requires(HANDLE_BUDGET)
 def tie(year: int, key: str) -> ViewResponse:
     """Join a budget row to the initiative that it is the same as, or separate them."""
-    shown = _Row(year, key)
-    form, item = shown.tie_form(request.form), db.or_404(shown.budgeted)
-    other = {activity.key: activity for activity in shown.others}.get(form.same_as.data)
+    row_page = _RowPage(year, key)
+    form, item = row_page.tie_form(request.form), db.or_404(row_page.budgeted)
+    other_activity = {activity.key: activity for activity in row_page.joinable_activities}.get(
+        form.same_as.data
+    )
     if form.validate_on_submit() and form.run_service(
-        following_up.join, actor=require_actor(), year=year, item=item, other=other
+        following_up.join_budget_item,
+        actor=require_actor(),
+        year=year,
+        item=item,
+        other_activity=other_activity,
     ):
-        how = f"ihop med {shown.whole.labels.get(other, other.name)}" if other else "för sig"
-        message = f"Budgetens rad {item.name} räknas {how} från och med {year}."
+        join_text = (
+            f"ihop med {row_page.whole.labels.get(other_activity, other_activity.name)}"
+            if other_activity
+            else "för sig"
+        )
+        message = f"Budgetens rad {item.name} räknas {join_text} från och med {year}."
         return flash_and_redirect(message, ".year", year=year)
-    return shown.page(tie=form)
+    return row_page.render(tie=form)
 
 
 @pages.post(f"{_ROW}/prognos")
 @requires(HANDLE_BUDGET)
 def expect(year: int, key: str) -> ViewResponse:
     """Save or clear the office's own forecast for a row."""
-    shown = _Row(year, key)
-    entry, form = db.or_404(shown.row.entry), shown.forecast_form(request.form)
-    if form.run_on_submit(following_up.expect, year=year, row=entry):
+    row_page = _RowPage(year, key)
+    entry, form = db.or_404(row_page.row.entry), row_page.forecast_form(request.form)
+    if form.run_on_submit(following_up.set_own_forecast, year=year, row=entry):
         return flash_and_redirect(f"Prognosen för {entry.label} är sparad.", ".year", year=year)
-    return shown.page(forecast=form)
+    return row_page.render(forecast=form)
 
 
-class _Row:
+class _RowPage:
     """The page of one row in a year's table, with its join form and forecast form."""
 
     def __init__(self, year: int, key: str) -> None:
-        self.whole = read_outlook(db.session(), queries.known_year(year))
-        shown = next((row for row in self.whole.sums if row.key == key and row.parts), None)
-        if shown is None:
+        self.whole = read_outlook(db.session(), queries.require_budget_year(year))
+        row = next((row for row in self.whole.sums if row.key == key and row.parts), None)
+        if row is None:
             raise NotFound("Raden har inga belopp det året.")
-        self.row = shown
-        items = self.whole.plan.amounts if self.whole.plan and shown.entry else ()
-        own = (item for item in items if shown.entry and item.is_same(shown.entry.item))
+        self.row = row
+        items = self.whole.plan.amounts if self.whole.plan and row.entry else ()
+        matching_items = (item for item in items if row.entry and item.is_same(row.entry.item))
         # The own project in the budget that this row counts, which can be joined or parted.
         self.budgeted = next(
-            (item for item in own if item.activity and item.activity.project_id), None
+            (item for item in matching_items if item.activity and item.activity.project_id), None
         )
 
     @cached_property
@@ -127,38 +144,38 @@ class _Row:
         return read_activities(db.session()).find_partner(project_id, self.whole.year)
 
     @property
-    def others(self) -> list[Activity]:
+    def joinable_activities(self) -> list[Activity]:
         return [*filter(None, [self.partner]), *self.whole.unbudgeted]
 
-    def tie_form(self, sent: Sent = None) -> TieForm:
-        form = TieForm(sent, data={"same_as": self.partner.key if self.partner else ""})
-        own = self.budgeted.activity if self.budgeted else None
-        labels = label_activities([*self.others, *filter(None, [own])])
+    def tie_form(self, formdata: FormData = None) -> TieForm:
+        form = TieForm(formdata, data={"same_as": self.partner.key if self.partner else ""})
+        own_activity = self.budgeted.activity if self.budgeted else None
+        labels = label_activities([*self.joinable_activities, *filter(None, [own_activity])])
         form.same_as.choices = {"": "Ingen annan"} | {
-            other.key: labels[other] for other in self.others
+            other.key: labels[other] for other in self.joinable_activities
         }
         return form
 
-    def forecast_form(self, sent: Sent = None) -> ForecastForm:
-        judged = self.row.entry.of(Stage.OFFICE_ESTIMATE) if self.row.entry else ()
-        ore, why = (judged[-1].ore, judged[-1].text) if judged else (None, "")
-        return ForecastForm(sent, data={"ore": ore, "why": why})
+    def forecast_form(self, formdata: FormData = None) -> ForecastForm:
+        estimates = self.row.entry.entries_at(Stage.OFFICE_ESTIMATE) if self.row.entry else ()
+        ore, reason = (estimates[-1].ore, estimates[-1].text) if estimates else (None, "")
+        return ForecastForm(formdata, data={"ore": ore, "why": reason})
 
-    def page(
+    def render(
         self, tie: TieForm | None = None, forecast: ForecastForm | None = None
     ) -> ViewResponse:
         """Render the row's page, showing the given forms with their errors."""
-        entry, handles = self.row.entry, require_actor().may(HANDLE_BUDGET)
-        ties, expects = tie or self.tie_form(), forecast or self.forecast_form()
-        expects.why.flags.optional = False  # required, except when the forecast is cleared
-        return (tie or expects).render(
+        entry, can_edit = self.row.entry, require_actor().may(HANDLE_BUDGET)
+        join_form, estimate_form = tie or self.tie_form(), forecast or self.forecast_form()
+        estimate_form.why.flags.optional = False  # required, except when the forecast is cleared
+        return (tie or estimate_form).render(
             "finance/budget/row.html",
             year=self.whole.year,
             row=self.row,
             whole=self.whole,
             budgeted=self.budgeted,
-            ties=handles and self.budgeted and self.others and ties,
-            expects=handles and entry and not self.whole.closed and expects,
+            ties=can_edit and self.budgeted and self.joinable_activities and join_form,
+            expects=can_edit and entry and not self.whole.closed and estimate_form,
         )
 
 
@@ -166,9 +183,9 @@ class _Row:
 @requires(SEE_BUDGET)
 def workbook(year: int) -> ViewResponse:
     """Download the year's table as Excel, with the underlying amounts on a second sheet."""
-    money = Sources.read(db.session(), year - 1, queries.known_year(year))
-    found = money.outlook(year)
-    title, table = f"Budgetuppföljning {year}", found.table()
-    remark = " ".join([found.sources, table.remark, money.hindsight(year)]).strip()
-    tables = replace(table, caption=title, remark=remark), found.grounds
+    sources = Sources.read(db.session(), year - 1, queries.require_budget_year(year))
+    outlook = sources.outlook(year)
+    title, table = f"Budgetuppföljning {year}", outlook.table()
+    remark = " ".join([outlook.sources, table.remark, sources.hindsight(year)]).strip()
+    tables = replace(table, caption=title, remark=remark), outlook.grounds
     return download_xlsx(render_workbook(title, tables), title)

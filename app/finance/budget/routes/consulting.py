@@ -8,7 +8,7 @@ from flask import Blueprint, render_template, request
 from app.documents.files.domain import DOCX
 from app.finance.budget import documents, forms, queries, routes
 from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET
-from app.finance.budget.domain.consulting import STANCE_WORDS, summary
+from app.finance.budget.domain.consulting import STANCE_LABELS, summary
 from app.finance.budget.models import Consultation, MemberView
 from app.finance.budget.services import consulting
 from app.funding.figures.domain.secrecy import mask_names
@@ -29,11 +29,11 @@ from app.kernel.http.web import (
 
 pages = Blueprint("consultation", __name__, url_prefix="/samrad")
 _MEMBER = "/<int:year>/medlemmar/<int:member_id>"
-_TO_ANSWER = timedelta(days=21)
+_DEFAULT_ANSWER_PERIOD = timedelta(days=21)
 
 
-def _found(year: int) -> Consultation:
-    return db.or_404(queries.consultation(db.session(), queries.known_year(year)))
+def _get_consultation_or_404(year: int) -> Consultation:
+    return db.or_404(queries.find_consultation(db.session(), queries.require_budget_year(year)))
 
 
 @pages.get("/<int:year>")
@@ -41,38 +41,45 @@ def _found(year: int) -> Consultation:
 def year(year: int) -> ViewResponse:
     """Show the members' answers, or the form for sending the proposal if it is not sent."""
     session = db.session()
-    found = queries.consultation(session, queries.known_year(year))
-    if found is None:
-        return _send_page(year, _send_form(year))
+    consultation = queries.find_consultation(session, queries.require_budget_year(year))
+    if consultation is None:
+        return _render_send_page(year, _build_send_form(year))
     return render_template(
         "finance/budget/consultation.html",
         year=year,
-        found=found,
-        summary=summary([one.answer for one in found.views]),
-        words=STANCE_WORDS,
-        changed=queries.since_consulted(session, found),
-        decided=queries.adopted(session, year),
+        found=consultation,
+        summary=summary([view.answer for view in consultation.views]),
+        words=STANCE_LABELS,
+        changed=queries.describe_changes_since_consultation(session, consultation),
+        decided=queries.find_adopted_version(session, year),
         day=clock.today(),
         handles=require_actor().may(HANDLE_BUDGET),
-        events=audit_log.list_entries(session, found),
+        events=audit_log.list_entries(session, consultation),
     )
 
 
-def _send_form(year: int) -> forms.SendOutForm:
+def _build_send_form(year: int) -> forms.SendOutForm:
     session = db.session()
-    members, emails = queries.members(session, year), queries.addresses(session)
-    draft = queries.open_version(session, year)
-    budget = draft and (draft.id, db.or_404(queries.budget_year(session, year)).version_id)
-    version = editing.content_version((budget, consulting.whole_plan(session, year)))
-    return forms.send_out_form(members, emails, due_on=clock.today() + _TO_ANSWER, version=version)
+    members, emails = queries.list_members(session, year), queries.map_emails_by_member(session)
+    draft = queries.find_open_version(session, year)
+    budget_version = draft and (
+        draft.id,
+        db.or_404(queries.find_budget_year(session, year)).version_id,
+    )
+    version = editing.content_version(
+        (budget_version, consulting.find_full_plan_document(session, year))
+    )
+    return forms.build_send_out_form(
+        members, emails, due_on=clock.today() + _DEFAULT_ANSWER_PERIOD, version=version
+    )
 
 
-def _send_page(year: int, form: forms.SendOutForm) -> ViewResponse:
+def _render_send_page(year: int, form: forms.SendOutForm) -> ViewResponse:
     return form.render(
         "finance/budget/send_out.html",
         year=year,
-        has_plan=consulting.whole_plan(db.session(), year) is not None,
-        draft=queries.open_version(db.session(), year),
+        has_plan=consulting.find_full_plan_document(db.session(), year) is not None,
+        draft=queries.find_open_version(db.session(), year),
         members=form.members,
         handles=require_actor().may(HANDLE_BUDGET),
     )
@@ -82,22 +89,30 @@ def _send_page(year: int, form: forms.SendOutForm) -> ViewResponse:
 @requires(HANDLE_BUDGET)
 def send_out(year: int) -> ViewResponse:
     """Send the budget proposal to the members for consultation."""
-    form = _send_form(queries.known_year(year))
-    if form.run_on_submit(consulting.send_out, year=year):
-        mailed = (
+    form = _build_send_form(queries.require_budget_year(year))
+    if form.run_on_submit(consulting.send_proposal, year=year):
+        recipients_text = (
             f"{sum(map(bool, form.service_kwargs['emails'].values()))} "
             f"av {len(form.members)} medlemmar"
         )
         return flash_and_redirect(
-            f"Förslaget är diariefört och skickas med e-post till {mailed}.", ".year", year=year
+            f"Förslaget är diariefört och skickas med e-post till {recipients_text}.",
+            ".year",
+            year=year,
         )
-    return _send_page(year, form)
+    return _render_send_page(year, form)
 
 
-_ACTS: dict[str, tuple[str, Callable[..., None]]] = {
-    "avsluta": ("Samrådet är avslutat, och svaren är samlade i en bilaga.", consulting.close),
-    "oppna": ("Samrådet är öppet igen.", consulting.reopen),
-    "ta-tillbaka": ("Samrådet är återkallat, och länkarna gäller inte.", consulting.call_off),
+_BUTTON_ACTIONS: dict[str, tuple[str, Callable[..., None]]] = {
+    "avsluta": (
+        "Samrådet är avslutat, och svaren är samlade i en bilaga.",
+        consulting.close_consultation,
+    ),
+    "oppna": ("Samrådet är öppet igen.", consulting.reopen_consultation),
+    "ta-tillbaka": (
+        "Samrådet är återkallat, och länkarna gäller inte.",
+        consulting.cancel_consultation,
+    ),
 }
 
 
@@ -105,8 +120,10 @@ _ACTS: dict[str, tuple[str, Callable[..., None]]] = {
 @requires(HANDLE_BUDGET)
 def act(year: int) -> ViewResponse:
     """Close, reopen or cancel the samråd, depending on the button pressed."""
-    done, service = db.or_404(_ACTS.get(request.form.get("do", "")))
-    routes.press(done, service, versioned=False, found=_found(year))
+    success_message, service = db.or_404(_BUTTON_ACTIONS.get(request.form.get("do", "")))
+    routes.run_button_action(
+        success_message, service, versioned=False, found=_get_consultation_or_404(year)
+    )
     return redirect_to(".year", year=year)
 
 
@@ -114,43 +131,47 @@ def act(year: int) -> ViewResponse:
 @requires(SEE_BUDGET)
 def proposal(year: int) -> ViewResponse:
     """Download the budget proposal as it was sent to the members."""
-    return download_stored(_found(year).proposal)
+    return download_stored(_get_consultation_or_404(year).proposal)
 
 
 @pages.get("/<int:year>/svar.docx")
 @requires(SEE_BUDGET)
 def annex(year: int) -> ViewResponse:
     """Download the members' answers: the registered annex if closed, else the current ones."""
-    found = _found(year)
-    if found.closed_on and found.annex:
-        return download_stored(found.annex)
-    paper = documents.views_paper(db.session(), year)
+    consultation = _get_consultation_or_404(year)
+    if consultation.closed_on and consultation.annex:
+        return download_stored(consultation.annex)
+    document = documents.build_member_views_document(db.session(), year)
     return download(
-        render_word(db.session(), paper), filename=f"{paper.title}.docx", media_type=DOCX
+        render_word(db.session(), document), filename=f"{document.title}.docx", media_type=DOCX
     )
 
 
-def _answers(form: forms.AnswerForm, view: MemberView, actor: Actor | None) -> bool:
+def _save_answer(form: forms.AnswerForm, view: MemberView, actor: Actor | None) -> bool:
     """Save a submitted answer, and return whether it was saved.
 
     The form gets the current version, so that it can be resubmitted after a conflict.
     """
-    kept = form.validate_on_submit() and form.run_service(
-        consulting.answer, actor=actor, view=view, version=form.expected_version, said=form.answer
+    is_saved = form.validate_on_submit() and form.run_service(
+        consulting.save_answer,
+        actor=actor,
+        view=view,
+        version=form.expected_version,
+        answer=form.answer,
     )
     form.version.data = view.version_id
-    return kept
+    return is_saved
 
 
 @pages.route(_MEMBER, methods=GET_POST)
 @requires(HANDLE_BUDGET)
 def type_answer(year: int, member_id: int) -> ViewResponse:
     """Enter a member's answer that came by post or at a meeting."""
-    view = queries.view(_found(year), member_id)
+    view = queries.get_member_view(_get_consultation_or_404(year), member_id)
     form = forms.TypedAnswerForm(
         obj=view.answer, version=view.version_id, answered_on=clock.today()
     )
-    if _answers(form, view, require_actor()):
+    if _save_answer(form, view, require_actor()):
         return flash_and_redirect(
             f"Svaret från {view.member.name} är registrerat.", ".year", year=year
         )
@@ -161,9 +182,9 @@ def type_answer(year: int, member_id: int) -> ViewResponse:
 @requires(HANDLE_BUDGET)
 def send_again(year: int, member_id: int) -> ViewResponse:
     """E-mail one member a new answer link."""
-    view = queries.view(_found(year), member_id)
+    view = queries.get_member_view(_get_consultation_or_404(year), member_id)
     form = forms.AddressForm(email=view.email, version=view.version_id)
-    if form.run_on_submit(consulting.send_again, view=view):
+    if form.run_on_submit(consulting.resend_link, view=view):
         return flash_and_redirect(
             f"En ny länk skickas med e-post till {view.member.name}.", ".year", year=year
         )
@@ -175,13 +196,13 @@ def send_again(year: int, member_id: int) -> ViewResponse:
 @requires(PUBLIC)
 def by_link(token: str) -> ViewResponse:
     """Let a member read the proposal and answer, without a login."""
-    view = queries.view_by_link(db.session(), token)
+    view = queries.get_member_view_by_token(db.session(), token)
     form = forms.AnswerForm(obj=view.answer, version=view.version_id)
-    if _answers(form, view, None):
+    if _save_answer(form, view, None):
         return flash_and_redirect(
             "Tack, svaret har kommit fram till förbundet.", ".by_link", token=token
         )
-    plan = queries.consulted_plan(db.session(), view.consultation)
+    plan = queries.load_consulted_plan(db.session(), view.consultation)
     proposal = mask_names(plan.table, list_secret_names(db.session()))
     return form.render(
         "finance/budget/answer.html",
@@ -189,7 +210,7 @@ def by_link(token: str) -> ViewResponse:
         has_expired=consulting.has_link_expired(view.consultation),
         proposal=proposal,
         token=token,
-        words=STANCE_WORDS,
+        words=STANCE_LABELS,
     )
 
 
@@ -197,4 +218,6 @@ def by_link(token: str) -> ViewResponse:
 @requires(PUBLIC)
 def proposal_by_link(token: str) -> ViewResponse:
     """Download the budget proposal through a member's link, without a login."""
-    return download_stored(queries.view_by_link(db.session(), token).consultation.proposal)
+    return download_stored(
+        queries.get_member_view_by_token(db.session(), token).consultation.proposal
+    )

@@ -27,12 +27,14 @@ from app.kernel.text.swedish import pluralize
 
 pages = Blueprint("contributions", __name__, url_prefix="/bidrag")
 _MEMBER = "/<int:year>/medlemmar/<int:member_id>"
-_TO_PAY = timedelta(days=30)
-_PARTS = {1: "Allt som återstår", 2: "Ett halvår", 3: "Ett tertial", 4: "Ett kvartal"}
+_DEFAULT_PAYMENT_PERIOD = timedelta(days=30)
+_INSTALMENT_LABELS = {1: "Allt som återstår", 2: "Ett halvår", 3: "Ett tertial", 4: "Ett kvartal"}
 
 
-def _found(year: int) -> ContributionYear:
-    return db.or_404(queries.contribution_year(db.session(), queries.known_year(year)))
+def _get_contribution_year_or_404(year: int) -> ContributionYear:
+    return db.or_404(
+        queries.find_contribution_year(db.session(), queries.require_budget_year(year))
+    )
 
 
 @pages.get("")
@@ -46,15 +48,15 @@ def index() -> ViewResponse:
 @requires(SEE_BUDGET)
 def year(year: int) -> ViewResponse:
     """Show each member's decided, requested and received contribution for a year."""
-    session, around = db.session(), routes.of_year("contributions.year", year)
-    found = queries.contribution_year(session, year)
+    session, year_context = db.session(), routes.build_year_context("contributions.year", year)
+    contribution_year = queries.find_contribution_year(session, year)
     return render_template(
         "finance/budget/contributions.html",
-        found=found,
-        standings=queries.standings(found),
+        found=contribution_year,
+        standings=queries.list_member_shares(contribution_year),
         day=clock.today(),
-        events=audit_log.list_entries(session, found) if found else (),
-        **around,
+        events=audit_log.list_entries(session, contribution_year) if contribution_year else (),
+        **year_context,
     )
 
 
@@ -62,7 +64,12 @@ def year(year: int) -> ViewResponse:
 @requires(SEE_BUDGET)
 def workbook(year: int) -> ViewResponse:
     """Download a year's contributions as an Excel file."""
-    title, table = f"Medlemsbidrag {year}", sharing.table(year, queries.standings(_found(year)))
+    title, table = (
+        f"Medlemsbidrag {year}",
+        sharing.build_contributions_table(
+            year, queries.list_member_shares(_get_contribution_year_or_404(year))
+        ),
+    )
     return download_xlsx(render_workbook(title, [table]), title)
 
 
@@ -71,76 +78,104 @@ def workbook(year: int) -> ViewResponse:
 def share_out(year: int) -> ViewResponse:
     """Split a year's total between the members, prefilling the nearest year's key."""
     session = db.session()
-    members = sharing.keyed(queries.members(session, queries.known_year(year)))
-    before, keys, known = queries.nearest_contributions(session, year), {}, {}
-    if before:
-        keys = {
-            one.member_id: sharing.key_words(one.key, before.basis, unit=False)
-            for one in before.contributions
+    members = sharing.list_members_needing_key(
+        queries.list_members(session, queries.require_budget_year(year))
+    )
+    nearest_year, key_texts, initial_values = (
+        queries.find_nearest_contribution_year(session, year),
+        {},
+        {},
+    )
+    if nearest_year:
+        key_texts = {
+            contribution.member_id: sharing.format_key(
+                contribution.key, nearest_year.basis, unit=False
+            )
+            for contribution in nearest_year.contributions
         }
-        version = before.version_id if before.year == year else 0
-        known = {"total": before.ore, "basis": before.basis, "version": version}
-    form = forms.key_form(members, keys, **known)
+        version = nearest_year.version_id if nearest_year.year == year else 0
+        initial_values = {
+            "total": nearest_year.ore,
+            "basis": nearest_year.basis,
+            "version": version,
+        }
+    form = forms.build_key_form(members, key_texts, **initial_values)
     if form.validate_on_submit():
-        typed = form.keys()
+        entered_keys = form.keys()
         if not form.summary_errors and form.run_service(
-            contributing.share_out,
+            contributing.split_contributions,
             actor=require_actor(),
             year=year,
             version=form.expected_version,
             ore=form.total.data or 0,
             basis=sharing.Basis(form.basis.data),
-            keys=typed,
+            keys=entered_keys,
         ):
             return flash_and_redirect("Bidragen är fördelade.", ".year", year=year)
-    return _again(form, year, "finance/budget/key.html", before=before)
+    return _render_with_current_version(form, year, "finance/budget/key.html", before=nearest_year)
 
 
-def _again(form: VersionForm, year: int, template: str, **values: object) -> ViewResponse:
+def _render_with_current_version(
+    form: VersionForm, year: int, template: str, **context: object
+) -> ViewResponse:
     """Render a form with the current version, so that it can be resubmitted after a conflict."""
-    found = queries.contribution_year(db.session(), year)
-    form.version.data = found.version_id if found else 0
-    return form.render(template, year=year, **values)
+    contribution_year = queries.find_contribution_year(db.session(), year)
+    form.version.data = contribution_year.version_id if contribution_year else 0
+    return form.render(template, year=year, **context)
 
 
 @pages.route("/<int:year>/begar", methods=GET_POST)
 @requires(HANDLE_BUDGET)
 def ask(year: int) -> ViewResponse:
     """Request the members' contributions, in full or as an instalment."""
-    found, parts = _found(year), request.args.get("delar", 1, type=int)
-    standings = [one for one in queries.standings(found) if one.to_request]
-    if not standings:
+    contribution_year, instalment_count = (
+        _get_contribution_year_or_404(year),
+        request.args.get("delar", 1, type=int),
+    )
+    shares = [share for share in queries.list_member_shares(contribution_year) if share.to_request]
+    if not shares:
         return redirect_to(".year", year=year)
-    kind, _, giro = (found.giro or payments.get_association_giro(db.session())).partition(" ")
-    form = forms.request_form(
-        standings,
-        queries.addresses(db.session(), money=True),
-        parts if parts in _PARTS else 1,
-        due_on=clock.today() + _TO_PAY,
-        giro_kind=kind or next(iter(GIROS)),
+    giro_kind, _, giro = (
+        contribution_year.giro or payments.get_association_giro(db.session())
+    ).partition(" ")
+    form = forms.build_request_form(
+        shares,
+        queries.map_emails_by_member(db.session(), money=True),
+        instalment_count if instalment_count in _INSTALMENT_LABELS else 1,
+        due_on=clock.today() + _DEFAULT_PAYMENT_PERIOD,
+        giro_kind=giro_kind or next(iter(GIROS)),
         giro=giro,
     )
     if form.validate_on_submit():
-        asking = form.asking(standings)
+        payment_request = form.build_request(shares)
         if form.run_service(
-            contributing.request,
+            contributing.request_contributions,
             actor=require_actor(),
             year=year,
             version=form.expected_version,
-            asking=asking,
+            payment_request=payment_request,
         ):
-            by_hand = sum(not email for _, email in asking.asked.values())
-            done = (
-                f"Begäran är diarieförd för {pluralize(len(asking.asked), 'medlem', 'medlemmar')}"
+            without_email_count = sum(not email for _, email in payment_request.asked.values())
+            message = (
+                "Begäran är diarieförd för "
+                f"{pluralize(len(payment_request.asked), 'medlem', 'medlemmar')}"
             )
-            rest = (
-                f". {by_hand} saknar e-post: hämta brevet på medlemmens sida och skicka det själv."
+            manual_note = (
+                f". {without_email_count} saknar e-post: hämta brevet på medlemmens sida och "
+                "skicka det själv."
             )
             return flash_and_redirect(
-                done + (rest if by_hand else " och skickas nu med e-post."), ".year", year=year
+                message + (manual_note if without_email_count else " och skickas nu med e-post."),
+                ".year",
+                year=year,
             )
-    return _again(
-        form, year, "finance/budget/request.html", standings=standings, parts=_PARTS, chosen=parts
+    return _render_with_current_version(
+        form,
+        year,
+        "finance/budget/request.html",
+        standings=shares,
+        parts=_INSTALMENT_LABELS,
+        chosen=instalment_count,
     )
 
 
@@ -148,20 +183,22 @@ def ask(year: int) -> ViewResponse:
 @requires(SEE_BUDGET)
 def member(year: int, member_id: int) -> ViewResponse:
     """Show one member's requests and payments."""
-    return _member_page(year, member_id)
+    return _render_member_page(year, member_id)
 
 
-def _member_page(year: int, member_id: int, form: forms.ReceiveForm | None = None) -> ViewResponse:
-    found = _found(year)
-    row = queries.contribution(found, member_id)
-    standing = queries.standing(found, row)
-    awaited = max(standing.requested - standing.received, 0) or standing.to_receive
-    return _again(
-        form or forms.ReceiveForm(ore=awaited, day=clock.today()),
+def _render_member_page(
+    year: int, member_id: int, form: forms.ReceiveForm | None = None
+) -> ViewResponse:
+    contribution_year = _get_contribution_year_or_404(year)
+    contribution = queries.get_contribution(contribution_year, member_id)
+    share = queries.build_member_share(contribution_year, contribution)
+    expected_ore = max(share.requested - share.received, 0) or share.to_receive
+    return _render_with_current_version(
+        form or forms.ReceiveForm(ore=expected_ore, day=clock.today()),
         year,
         "finance/budget/member.html",
-        row=row,
-        standing=standing,
+        row=contribution,
+        standing=share,
         day=clock.today(),
         handles=require_actor().may(HANDLE_BUDGET),
     )
@@ -172,51 +209,64 @@ def _member_page(year: int, member_id: int, form: forms.ReceiveForm | None = Non
 def receive(year: int, member_id: int) -> ViewResponse:
     """Record a payment received from a member."""
     form = forms.ReceiveForm()
-    if form.run_on_submit(contributing.receive, year=year, member_id=member_id):
+    if form.run_on_submit(contributing.record_payment, year=year, member_id=member_id):
         return flash_and_redirect("Inbetalningen är registrerad.", ".year", year=year)
-    return _member_page(year, member_id, form)
+    return _render_member_page(year, member_id, form)
 
 
 @pages.route(f"{_MEMBER}/beslut", methods=GET_POST)
 @requires(HANDLE_BUDGET)
 def decide(year: int, member_id: int) -> ViewResponse:
     """Record the contribution that a member has decided on, and its reference."""
-    found = _found(year)
-    row = queries.contribution(found, member_id)
-    form = forms.DecidedForm(decided=row.ore, reference=row.reference, version=found.version_id)
+    contribution_year = _get_contribution_year_or_404(year)
+    contribution = queries.get_contribution(contribution_year, member_id)
+    form = forms.DecidedForm(
+        decided=contribution.ore,
+        reference=contribution.reference,
+        version=contribution_year.version_id,
+    )
     if form.run_on_submit(
-        contributing.decide, year=year, member_id=member_id, version=form.expected_version
+        contributing.record_member_decision,
+        year=year,
+        member_id=member_id,
+        version=form.expected_version,
     ):
         return flash_and_redirect(
             "Beslutet är registrerat.", ".member", year=year, member_id=member_id
         )
-    return _again(form, year, "finance/budget/decide.html", row=row)
+    return _render_with_current_version(form, year, "finance/budget/decide.html", row=contribution)
 
 
 @pages.route(f"{_MEMBER}/paminn", methods=GET_POST)
 @requires(HANDLE_BUDGET)
 def remind(year: int, member_id: int) -> ViewResponse:
     """E-mail a member a reminder of its overdue contribution."""
-    found = _found(year)
-    standing = queries.standing(found, queries.contribution(found, member_id))
-    form = forms.AddressForm(email=queries.addresses(db.session(), money=True).get(member_id))
-    given = {"year": year, "member_id": member_id}
-    if form.run_on_submit(contributing.remind, **given):
+    contribution_year = _get_contribution_year_or_404(year)
+    share = queries.build_member_share(
+        contribution_year, queries.get_contribution(contribution_year, member_id)
+    )
+    form = forms.AddressForm(
+        email=queries.map_emails_by_member(db.session(), money=True).get(member_id)
+    )
+    url_args = {"year": year, "member_id": member_id}
+    if form.run_on_submit(contributing.send_reminder, **url_args):
         return flash_and_redirect(
-            f"Påminnelsen skickas med e-post till {standing.name}.", ".year", year=year
+            f"Påminnelsen skickas med e-post till {share.name}.", ".year", year=year
         )
-    if not (ore := standing.overdue(clock.today())):
-        return redirect_to(".member", **given)
-    return _again(form, year, "finance/budget/remind.html", standing=standing, ore=ore)
+    if not (ore := share.overdue(clock.today())):
+        return redirect_to(".member", **url_args)
+    return _render_with_current_version(
+        form, year, "finance/budget/remind.html", standing=share, ore=ore
+    )
 
 
 @pages.post(f"{_MEMBER}/poster/<int:entry_id>")
 @requires(HANDLE_BUDGET)
 def strike(year: int, member_id: int, entry_id: int) -> ViewResponse:
     """Void a payment request or a recorded payment."""
-    routes.press(
+    routes.run_button_action(
         "Posten är makulerad.",
-        contributing.strike,
+        contributing.void_entry,
         year=year,
         member_id=member_id,
         entry_id=entry_id,
@@ -228,6 +278,6 @@ def strike(year: int, member_id: int, entry_id: int) -> ViewResponse:
 @requires(SEE_BUDGET)
 def letter(year: int, member_id: int, entry_id: int) -> ViewResponse:
     """Download a contribution request letter as it was sent."""
-    entries = queries.contribution(_found(year), member_id).entries
-    files = (one.file_version for one in entries if one.id == entry_id)
+    entries = queries.get_contribution(_get_contribution_year_or_404(year), member_id).entries
+    files = (entry.file_version for entry in entries if entry.id == entry_id)
     return download_stored(db.or_404(next(files, None)))

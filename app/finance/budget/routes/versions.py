@@ -14,7 +14,7 @@ from app.association.register.domain import CasePanel
 from app.decisions.matters.routes import redirect_to_paragraph
 from app.documents.files.domain import DOCX
 from app.finance.budget import documents, forms, queries, routes, services
-from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET, pasting, weighing
+from app.finance.budget.domain import HANDLE_BUDGET, SEE_BUDGET, analysis, pasting
 from app.finance.budget.domain import plan as rules
 from app.finance.budget.models import Budget
 from app.finance.budget.services import adopting
@@ -42,10 +42,10 @@ if TYPE_CHECKING:
     from app.association.register.models import Case
 
 pages = Blueprint("budget", __name__, url_prefix="/budget")
-_ONE = "/<int:year>/<int:number>"
-_PLANNING_FROM = 9  # from this month on, next year's budget is shown by default
+_VERSION_PATH = "/<int:year>/<int:number>"
+_PLANNING_START_MONTH = 9  # from this month on, next year's budget is shown by default
 _MORE_ROWS = 3
-_TO_AND_FROM_THE_BOARD = {"budget.proposed", "budget.put_off"}
+_BOARD_ACTIONS = {"budget.proposed", "budget.put_off"}
 
 
 @pages.get("")
@@ -53,93 +53,114 @@ _TO_AND_FROM_THE_BOARD = {"budget.proposed", "budget.put_off"}
 def index() -> ViewResponse:
     """Show this year's budget, or next year's from September on."""
     today = clock.today()
-    return _page(today.year + (today.month >= _PLANNING_FROM))
+    return _render_version_page(today.year + (today.month >= _PLANNING_START_MONTH))
 
 
 @pages.get("/<int:year>")
 @requires(SEE_BUDGET)
 def year(year: int) -> ViewResponse:
     """Show a year's latest version."""
-    return _page(year)
+    return _render_version_page(year)
 
 
-@pages.get(_ONE)
+@pages.get(_VERSION_PATH)
 @requires(SEE_BUDGET)
 def show(year: int, number: int) -> ViewResponse:
     """Show one version of a year's budget."""
-    return _page(year, _version(year, number))
+    return _render_version_page(year, _get_version_or_404(year, number))
 
 
-def _version(year: int, number: int) -> Budget:
-    return queries.version(db.session(), year, number)
+def _get_version_or_404(year: int, number: int) -> Budget:
+    return queries.get_version(db.session(), year, number)
 
 
-def _seen(year: int) -> int:
-    return db.or_404(queries.budget_year(db.session(), year)).version_id
+def _get_year_version_id(year: int) -> int:
+    return db.or_404(queries.find_budget_year(db.session(), year)).version_id
 
 
-def _page(year: int, row: Budget | None = None) -> ViewResponse:
-    session, around = db.session(), routes.of_year("budget.year", year)
-    every, found = queries.versions(session, year), queries.budget_year(session, year)
-    if found is None or not every:
-        return render_template("finance/budget/no_budget.html", **around)
-    row = row or every[0]
-    plan = queries.plan_of(session, row)
-    standing = (
-        agenda_queries.list_meetings_for_case(session, found.case_id or 0) if row.clause else ()
+def _render_version_page(year: int, budget: Budget | None = None) -> ViewResponse:
+    session, year_context = db.session(), routes.build_year_context("budget.year", year)
+    versions, budget_year = (
+        queries.list_versions(session, year),
+        queries.find_budget_year(session, year),
     )
-    holding = next((one for one in every if one.state is rules.BudgetState.ADOPTED), None)
-    since = holding.decided_on + timedelta(days=1) if holding and holding.decided_on else date.min
-    events = audit_log.list_entries(session, found)
-    last = next((one for one in events if one.action in _TO_AND_FROM_THE_BOARD), None)
-    put_off = last.details if last and last.action == "budget.put_off" else None
-    if put_off:
-        since = date.fromisoformat(put_off["day"]) + timedelta(days=1)
+    if budget_year is None or not versions:
+        return render_template("finance/budget/no_budget.html", **year_context)
+    budget = budget or versions[0]
+    plan = queries.load_plan(session, budget)
+    case_meetings = (
+        agenda_queries.list_meetings_for_case(session, budget_year.case_id or 0)
+        if budget.clause
+        else ()
+    )
+    adopted_version = next(
+        (version for version in versions if version.state is rules.BudgetState.ADOPTED), None
+    )
+    since = (
+        adopted_version.decided_on + timedelta(days=1)
+        if adopted_version and adopted_version.decided_on
+        else date.min
+    )
+    events = audit_log.list_entries(session, budget_year)
+    last_board_event = next((event for event in events if event.action in _BOARD_ACTIONS), None)
+    postponement = (
+        last_board_event.details
+        if last_board_event and last_board_event.action == "budget.put_off"
+        else None
+    )
+    if postponement:
+        since = date.fromisoformat(postponement["day"]) + timedelta(days=1)
     return render_template(
         "finance/budget/version.html",
-        row=row,
+        row=budget,
         plan=plan,
-        found=found,
-        versions=every,
-        holding=holding,
+        found=budget_year,
+        versions=versions,
+        holding=adopted_version,
         this_year=clock.today().year,
-        meetings=[meeting for meeting in standing if meeting.held_on >= since],
-        consulted=queries.consultation(session, year),
-        revision=queries.revision(session, plan),
+        meetings=[meeting for meeting in case_meetings if meeting.held_on >= since],
+        consulted=queries.find_consultation(session, year),
+        revision=queries.build_revision_table(session, plan),
         places=register.map_decision_urls(
-            session, require_actor(), {v.cited for v in every if v.adopted_by_id}
+            session,
+            require_actor(),
+            {version.cited for version in versions if version.adopted_by_id},
         ),
-        put_off=put_off,
+        put_off=postponement,
         events=events,
-        **around,
-        **(_weighed(session, plan) if row is every[0] else {"cautions": (), "equity": None}),
+        **year_context,
+        **(
+            _build_warnings_context(session, plan)
+            if budget is versions[0]
+            else {"cautions": (), "equity": None}
+        ),
     )
 
 
-def _weighed(session: Session, plan: rules.BudgetPlan) -> dict[str, Any]:
+def _build_warnings_context(session: Session, plan: rules.BudgetPlan) -> dict[str, Any]:
     """Build the template context with a version's projected equity and warnings."""
-    equity = None if plan.adopted else ledger_queries.equity(session, plan)
+    equity = None if plan.adopted else ledger_queries.project_equity(session, plan)
     cautions = [
         {"text": text, "href": url_for(endpoint, year=year), "kind": "warning"}
-        for text, endpoint, year in _cautions(session, plan)
+        for text, endpoint, year in _iter_warnings(session, plan)
     ]
     if equity and equity.warning:
         cautions.append({"text": equity.warning, "kind": "warning"})
     return {"cautions": cautions, "equity": equity}
 
 
-def _cautions(session: Session, plan: rules.BudgetPlan) -> Iterator[tuple[str, str, int]]:
+def _iter_warnings(session: Session, plan: rules.BudgetPlan) -> Iterator[tuple[str, str, int]]:
     """Yield (text, endpoint, year) where a version conflicts with decided or booked amounts."""
-    for year, text in weighing.shortfalls(
-        plan, ledger_queries.committed_by_item(session, plan.year)
+    for year, text in analysis.list_grant_warnings(
+        plan, ledger_queries.map_committed_by_item(session, plan.year)
     ):
         yield text, "outlook.year", year
     if plan.number > 1 and not plan.adopted:
-        for text in weighing.overspent(
+        for text in analysis.describe_overspent_rows(
             ledger_queries.read_outlook(session, plan.year, plan=plan).rows
         ):
             yield text, "outlook.year", plan.year
-    decided = sum(queries.decided_by_line(session, plan.year).values())
+    decided = sum(queries.sum_decided_by_line(session, plan.year).values())
     if decided != plan.contributions() and (decided or not plan.adopted):
         text = (
             f"Medlemmarnas bidrag är {format_kronor(decided)}, men budgeten har "
@@ -154,180 +175,214 @@ def _cautions(session: Session, plan: rules.BudgetPlan) -> Iterator[tuple[str, s
 @requires(HANDLE_BUDGET)
 def begin(year: int) -> ViewResponse:
     """Create a new draft of a year's budget, and redirect to its edit page."""
-    done = "Utkastet är påbörjat med det som redan är känt. Ändra beloppen och spara."
-    routes.press(done, services.begin, versioned=False, year=year)
-    row = db.or_404(queries.open_version(db.session(), year))
-    return redirect_to(".write", year=year, number=row.number)
+    success_message = "Utkastet är påbörjat med det som redan är känt. Ändra beloppen och spara."
+    routes.run_button_action(success_message, services.create_draft, versioned=False, year=year)
+    draft = db.or_404(queries.find_open_version(db.session(), year))
+    return redirect_to(".write", year=year, number=draft.number)
 
 
-@pages.route(f"{_ONE}/andra", methods=GET_POST)
+@pages.route(f"{_VERSION_PATH}/andra", methods=GET_POST)
 @requires(HANDLE_BUDGET)
 def write(year: int, number: int) -> ViewResponse:
     """Type or paste the amounts of a draft."""
-    session, row = db.session(), _version(year, number)
-    posted, act = request.method == "POST", request.form.get("do", "save")
-    if row.state is not rules.BudgetState.DRAFT and not posted:
+    session, budget = db.session(), _get_version_or_404(year, number)
+    is_post, action = request.method == "POST", request.form.get("do", "save")
+    if budget.state is not rules.BudgetState.DRAFT and not is_post:
         return redirect_to(".show", year=year, number=number)
     # pasted rows are previewed before saving
-    if act == "save" and request.form.get("pasted", "").strip():
-        act = "paste"
-    plan, granted = queries.plan_of(session, row), ledger_queries.committed_by_item(session, year)
-    lines = rules.budgeted(plan.lines)
-    amounts = rules.to_write(plan.amounts, granted, lines)
+    if action == "save" and request.form.get("pasted", "").strip():
+        action = "paste"
+    plan, granted = (
+        queries.load_plan(session, budget),
+        ledger_queries.map_committed_by_item(session, year),
+    )
+    lines = rules.filter_budget_lines(plan.lines)
+    amounts = rules.add_empty_rows(plan.amounts, granted, lines)
 
-    def filled(sent: forms.Sent, more: int) -> forms.BudgetForm:
-        stored = {"version": _seen(year), "comment": row.comment}
-        return forms.budget_form(year, amounts, lines, sent, more, row.reserved, **stored)
+    def build_form(formdata: forms.FormData, new_row_count: int) -> forms.BudgetForm:
+        initial_values = {"version": _get_year_version_id(year), "comment": budget.comment}
+        return forms.build_budget_form(
+            year, amounts, lines, formdata, new_row_count, budget.reserved, **initial_values
+        )
 
-    form = filled(request.form, _MORE_ROWS * (act == "add")) if posted else filled(None, 1)
-    told, pasted = "", None
-    if posted and act == "paste":
+    form = (
+        build_form(request.form, _MORE_ROWS * (action == "add")) if is_post else build_form(None, 1)
+    )
+    paste_summary, pasted = "", None
+    if is_post and action == "paste":
         form.pasted.errors = []
         with form.catch_domain_errors():
-            pasted = pasting.read(table_reader.parse_pasted(request.form.get("pasted", "")), year)
-            form = filled(form.with_pasted(request.form, pasted), 0)
-            told = (
+            pasted = pasting.parse_pasted_table(
+                table_reader.parse_pasted(request.form.get("pasted", "")), year
+            )
+            form = build_form(form.merge_pasted(request.form, pasted), 0)
+            paste_summary = (
                 f"{pluralize(len(pasted.rows), 'En rad', 'rader')} från Excel står nu i tabellen."
             )
             if pasted.passed_over:
-                told += f" Summor som inte är medtagna: {join_words(pasted.passed_over)}."
+                paste_summary += f" Summor som inte är medtagna: {join_words(pasted.passed_over)}."
             if pasted.headings:
-                told += f" Rubriker och rader utan belopp: {join_words(pasted.headings)}."
-    elif posted and act == "save" and form.validate_on_submit():
-        typed = form.typed()
+                paste_summary += f" Rubriker och rader utan belopp: {join_words(pasted.headings)}."
+    elif is_post and action == "save" and form.validate_on_submit():
+        draft_values = form.typed()
         if not form.summary_errors and form.run_service(
-            services.write, actor=require_actor(), row=row, version=form.expected_version, **typed
+            services.save_draft,
+            actor=require_actor(),
+            row=budget,
+            version=form.expected_version,
+            **draft_values,
         ):
-            if apart := pasting.apart(form.stated.data or "", queries.plan_of(session, row)):
-                flash(apart, "warning")
+            if mismatch := pasting.describe_result_mismatch(
+                form.stated.data or "", queries.load_plan(session, budget)
+            ):
+                flash(mismatch, "warning")
             return flash_and_redirect("Budgeten är sparad.", ".show", year=year, number=number)
     return form.render(
         "finance/budget/write.html",
-        row=row,
+        row=budget,
         plan=plan,
-        groups=rules.grouped(amounts, lines),
-        granted={one: years for one in amounts for g, years in granted.items() if one.is_same(g)},
-        group_words=rules.GROUP_WORDS,
-        sums=rules.sums(lines),
-        told=told,
+        groups=rules.group_items(amounts, lines),
+        granted={
+            item: years
+            for item in amounts
+            for granted_item, years in granted.items()
+            if item.is_same(granted_item)
+        },
+        group_words=rules.GROUP_LABELS,
+        sums=rules.build_sum_definitions(lines),
+        told=paste_summary,
         remarks=pasted.remarks if pasted else (),
         unread=pasted.unread if pasted else (),
-        added=act == "add",
+        added=action == "add",
     )
 
 
-@pages.route(f"{_ONE}/styrelsen", methods=GET_POST)
+@pages.route(f"{_VERSION_PATH}/styrelsen", methods=GET_POST)
 @requires(HANDLE_BUDGET)
 def propose(year: int, number: int) -> ViewResponse:
     """Put a version on the agenda of one of the board's meetings."""
-    session, row = db.session(), _version(year, number)
-    if row.state is rules.BudgetState.ADOPTED:
+    session, budget = db.session(), _get_version_or_404(year, number)
+    if budget.state is rules.BudgetState.ADOPTED:
         return redirect_to(".show", year=year, number=number)
-    form = forms.ProposeForm(version=_seen(year))
+    form = forms.ProposeForm(version=_get_year_version_id(year))
     form.meeting.choices = {
-        str(one.meeting_id): format_day(one.held_on)
-        + (" (kallelsen är skickad)" if one.summoned else "")
-        for one in queries.board_meetings(session)
+        str(meeting.meeting_id): format_day(meeting.held_on)
+        + (" (kallelsen är skickad)" if meeting.summoned else "")
+        for meeting in queries.list_open_board_meetings(session)
     }
     if form.validate_on_submit() and form.run_service(
-        adopting.propose,
+        adopting.propose_budget,
         actor=require_actor(),
-        row=row,
+        row=budget,
         version=form.expected_version,
         meeting_id=form.meeting.data,
     ):
         return flash_and_redirect(
             "Budgeten står på dagordningen.", ".show", year=year, number=number
         )
-    plan = queries.plan_of(session, row)
-    consulted = queries.consultation(session, year)
+    plan = queries.load_plan(session, budget)
+    consultation = queries.find_consultation(session, year)
     return form.render(
         "finance/budget/propose.html",
-        row=row,
+        row=budget,
         plan=plan,
-        consulted=consulted,
-        **_weighed(session, plan),
+        consulted=consultation,
+        **_build_warnings_context(session, plan),
     )
 
 
-@pages.route(f"{_ONE}/beslut", methods=GET_POST)
+@pages.route(f"{_VERSION_PATH}/beslut", methods=GET_POST)
 @requires(HANDLE_BUDGET)
 def enter(year: int, number: int) -> ViewResponse:
     """Record that a budget was adopted by a decision taken outside Klubba."""
-    row, form = _version(year, number), forms.DecisionForm(version=_seen(year))
-    if form.run_on_submit(adopting.enter_decision, row=row):
-        done = f"Budgeten är registrerad som fastställd, och ramen för {year} följer den."
-        return flash_and_redirect(done, ".show", year=year, number=number)
-    plan = queries.plan_of(db.session(), row)
+    budget, form = (
+        _get_version_or_404(year, number),
+        forms.DecisionForm(version=_get_year_version_id(year)),
+    )
+    if form.run_on_submit(adopting.record_external_adoption, row=budget):
+        message = f"Budgeten är registrerad som fastställd, och ramen för {year} följer den."
+        return flash_and_redirect(message, ".show", year=year, number=number)
+    plan = queries.load_plan(db.session(), budget)
     return form.render(
-        "finance/budget/enter.html", row=row, plan=plan, **_weighed(db.session(), plan)
+        "finance/budget/enter.html",
+        row=budget,
+        plan=plan,
+        **_build_warnings_context(db.session(), plan),
     )
 
 
-_ACTS: dict[str, tuple[str, Callable[..., None]]] = {
-    "las-upp": ("Versionen är ett utkast igen.", adopting.withdraw),
-    "ta-tillbaka": ("Versionen är ett utkast igen.", adopting.take_back),
-    "ta-bort": ("Utkastet är borttaget.", services.discard),
+_BUTTON_ACTIONS: dict[str, tuple[str, Callable[..., None]]] = {
+    "las-upp": ("Versionen är ett utkast igen.", adopting.withdraw_proposal),
+    "ta-tillbaka": ("Versionen är ett utkast igen.", adopting.undo_external_adoption),
+    "ta-bort": ("Utkastet är borttaget.", services.discard_draft),
 }
 
 
-@pages.post(_ONE)
+@pages.post(_VERSION_PATH)
 @requires(HANDLE_BUDGET)
 def act(year: int, number: int) -> ViewResponse:
     """Unlock, revert or delete a budget version, depending on the button pressed."""
     if request.form.get("do") in {"faststall", "faststall-inte"}:  # buttons of releases 1 and 2
-        case_id = db.or_404(queries.budget_year(db.session(), year)).case_id
+        case_id = db.or_404(queries.find_budget_year(db.session(), year)).case_id
         return redirect_to_paragraph(case_id, url_for(".year", year=year))
-    done, service = db.or_404(_ACTS.get(request.form.get("do", "")))
-    routes.press(done, service, row=_version(year, number))
+    success_message, service = db.or_404(_BUTTON_ACTIONS.get(request.form.get("do", "")))
+    routes.run_button_action(success_message, service, row=_get_version_or_404(year, number))
     return redirect_to(".year", year=year)
 
 
-@pages.get(f"{_ONE}/budget.xlsx")
+@pages.get(f"{_VERSION_PATH}/budget.xlsx")
 @requires(SEE_BUDGET)
 def workbook(year: int, number: int) -> ViewResponse:
     """Download a budget version as Excel, in a form that can be pasted back."""
-    plan = queries.plan_of(db.session(), _version(year, number))
+    plan = queries.load_plan(db.session(), _get_version_or_404(year, number))
     title = f"Budget {year}, version {number}"
     return download_xlsx(render_workbook(title, [plan.table]), title)
 
 
-@pages.get(f"{_ONE}/budget.docx")
+@pages.get(f"{_VERSION_PATH}/budget.docx")
 @requires(SEE_BUDGET)
 def word(year: int, number: int) -> ViewResponse:
     """Download a budget version as a Word document."""
     content = render_word(
-        db.session(), documents.budget_paper(db.session(), _version(year, number))
+        db.session(),
+        documents.build_budget_document(db.session(), _get_version_or_404(year, number)),
     )
     return download(content, filename=f"Budget {year}, version {number}.docx", media_type=DOCX)
 
 
-def tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+def list_budget_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """List the office's tasks: overdue contributions, and § that need interpreting."""
     return [
         Task(
-            f"Påminn {one.name} om bidraget för {one.year}, eller registrera att det har kommit",
-            url_for("contributions.member", year=one.year, member_id=one.member_id),
+            (
+                f"Påminn {pending.name} om bidraget för {pending.year}, eller registrera att det "
+                "har kommit"
+            ),
+            url_for("contributions.member", year=pending.year, member_id=pending.member_id),
         )
-        if one.member_id
+        if pending.member_id
         else Task(
-            f"Ange om {one.name} fastställer budgeten för {one.year}",
-            url_for("budget.year", year=one.year),
+            f"Ange om {pending.name} fastställer budgeten för {pending.year}",
+            url_for("budget.year", year=pending.year),
         )
-        for one in (queries.waiting(session, today) if actor.may(HANDLE_BUDGET) else ())
+        for pending in (
+            queries.list_pending_matters(session, today) if actor.may(HANDLE_BUDGET) else ()
+        )
     ]
 
 
-def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Build the case page's panel with links to the budget versions of the case."""
-    found = queries.year_of_case(session, case.id) if actor.may(SEE_BUDGET) else None
+    budget_year = (
+        queries.find_budget_year_by_case(session, case.id) if actor.may(SEE_BUDGET) else None
+    )
     links = [
         PanelLink(
-            f"Budget {one.year}, version {one.number}",
-            url_for("budget.show", year=one.year, number=one.number),
-            one.reference,
-            *reversed(one.tag),
+            f"Budget {budget.year}, version {budget.number}",
+            url_for("budget.show", year=budget.year, number=budget.number),
+            budget.reference,
+            *reversed(budget.tag),
         )
-        for one in (queries.versions(session, found.year) if found else ())
+        for budget in (queries.list_versions(session, budget_year.year) if budget_year else ())
     ]
     return CasePanel("Budget", tuple(links))

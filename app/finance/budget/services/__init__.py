@@ -14,9 +14,15 @@ from app.finance.books.domain.lines import FRAME_LINES, INDIVIDUAL
 from app.finance.books.domain.outcome import whole_kronor
 from app.finance.budget import queries
 from app.finance.budget.domain import plan as rules
-from app.finance.budget.domain.plan import NOTHING, YEARS, Amounts, BudgetItem, BudgetState
+from app.finance.budget.domain.plan import (
+    YEAR_OFFSETS,
+    ZERO_AMOUNTS,
+    Amounts,
+    BudgetItem,
+    BudgetState,
+)
 from app.finance.budget.models import Budget, BudgetLine, BudgetYear, OwnForecast
-from app.finance.ledger.queries import committed_by_item
+from app.finance.ledger.queries import map_committed_by_item
 from app.funding.ledger.domain.activities import build_project_activity
 from app.funding.payments.domain import require_no_personal_numbers
 from app.funding.rulings.queries import frame as frame_queries
@@ -27,42 +33,49 @@ from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, counters, editing
 from app.kernel.text.swedish import join_words
 
-_note = audit_log.Recorder("budget")
+_record_audit = audit_log.Recorder("budget")
 
 
-def wait_for(session: Session, year: int) -> None:
+def lock_year(session: Session, year: int) -> None:
     """Take the lock on a year's budget and contributions, and expire loaded rows."""
-    counters.lock(session, f"budget:{queries.known_year(year)}")
+    counters.lock(session, f"budget:{queries.require_budget_year(year)}")
     session.expire_all()
 
 
-def locked(session: Session, year: int, version: int | None = None) -> BudgetYear:
+def lock_budget_year(session: Session, year: int, version: int | None = None) -> BudgetYear:
     """Lock and return a year's row, creating it if needed; reject a stale ``version``."""
-    wait_for(session, year)
-    found = queries.budget_year(session, year) or BudgetYear(year=year, version_id=0)
-    if version not in {None, found.version_id}:
+    lock_year(session, year)
+    budget_year = queries.find_budget_year(session, year) or BudgetYear(year=year, version_id=0)
+    if version not in {None, budget_year.version_id}:
         raise DomainError("budget.changed")
-    session.add(found)
+    session.add(budget_year)
     session.flush()
-    return found
+    return budget_year
 
 
-def log(
-    session: Session, actor: Actor | None, year: BudgetYear, action: str, did: str, **details: str
+def record_change(
+    session: Session,
+    actor: Actor | None,
+    budget_year: BudgetYear,
+    action: str,
+    message: str,
+    **details: str,
 ) -> None:
     """Write an audit entry and bump the year's version, so that open pages become stale."""
-    year.version_id += 1
-    _note(session, actor, year, action, did, **details)
+    budget_year.version_id += 1
+    _record_audit(session, actor, budget_year, action, message, **details)
 
 
-def case_of(session: Session, actor: Actor | None, year: BudgetYear) -> int:
+def get_or_open_case_id(session: Session, actor: Actor | None, budget_year: BudgetYear) -> int:
     """Return the id of the year's case, which is opened when it is first needed."""
-    year.case = year.case or register.open_case(session, actor=actor, heading=f"Budget {year.year}")
+    budget_year.case = budget_year.case or register.open_case(
+        session, actor=actor, heading=f"Budget {budget_year.year}"
+    )
     session.flush()
-    return year.case.id
+    return budget_year.case.id
 
 
-def _put(session: Session, row: Budget, amounts: Amounts) -> None:
+def _set_amounts(session: Session, budget: Budget, amounts: Amounts) -> None:
     lines = [
         BudgetLine(
             line=item.line,
@@ -75,10 +88,10 @@ def _put(session: Session, row: Budget, amounts: Amounts) -> None:
         for item, (ore, next_ore, last_ore) in amounts.items()
         if ore or next_ore or last_ore
     ]
-    row.lines = lines
+    budget.lines = lines
 
 
-def _with_projects(session: Session, amounts: Amounts) -> Amounts:
+def _attach_projects(session: Session, amounts: Amounts) -> Amounts:
     """Create an own project for each initiative row that was entered by name only."""
 
     def resolve(item: BudgetItem) -> BudgetItem:
@@ -91,62 +104,87 @@ def _with_projects(session: Session, amounts: Amounts) -> Amounts:
     return {resolve(item): years for item, years in amounts.items()}
 
 
-def begin(session: Session, *, actor: Actor | None, year: int) -> Budget:
+def create_draft(session: Session, *, actor: Actor | None, year: int) -> Budget:
     """Create a year's next draft, from its adopted version or else from known figures.
 
     Raises:
         DomainError: ``budget.open``.
     """
-    found = locked(session, year)
-    if queries.open_version(session, year):
+    budget_year = lock_budget_year(session, year)
+    if queries.find_open_version(session, year):
         raise DomainError("budget.open", year=year)
-    before = queries.latest_until(session, year)
-    if before and before.year == year:
-        number, amounts = before.number + 1, queries.plan_of(session, before).amounts
+    latest_adopted = queries.find_latest_adopted_until(session, year)
+    if latest_adopted and latest_adopted.year == year:
+        number, amounts = (
+            latest_adopted.number + 1,
+            queries.load_plan(session, latest_adopted).amounts,
+        )
     else:
-        start = rules.rolled(queries.plan_of(session, before), year) if before else {}
-        start = rules.with_granted(start or _first(session, year), committed_by_item(session, year))
-        number, amounts = 1, rules.with_contributions(start, queries.decided_by_line(session, year))
-    made = Budget(year=year, number=number, state=BudgetState.DRAFT)
-    made.reserved = before.reserved if before else []
-    _put(session, made, amounts)
-    session.add(made)
-    log(session, actor, found, "begun", f"påbörjade version {number} av budgeten för {year}")
-    return made
+        initial_amounts = (
+            rules.roll_forward(queries.load_plan(session, latest_adopted), year)
+            if latest_adopted
+            else {}
+        )
+        initial_amounts = rules.apply_grants(
+            initial_amounts or _build_first_amounts(session, year),
+            map_committed_by_item(session, year),
+        )
+        number, amounts = (
+            1,
+            rules.apply_contributions(initial_amounts, queries.sum_decided_by_line(session, year)),
+        )
+    draft = Budget(year=year, number=number, state=BudgetState.DRAFT)
+    draft.reserved = latest_adopted.reserved if latest_adopted else []
+    _set_amounts(session, draft, amounts)
+    session.add(draft)
+    record_change(
+        session, actor, budget_year, "begun", f"påbörjade version {number} av budgeten för {year}"
+    )
+    return draft
 
 
-def _first(session: Session, year: int) -> Amounts:
+def _build_first_amounts(session: Session, year: int) -> Amounts:
     """Build the amounts of a first budget from last year's books and the entered frames."""
-    booked = books.outcome(session, year - 1)
-    lines = booked.lines if booked and booked.whole_year else {}
-    found = {
-        BudgetItem(key): tuple(max(whole_kronor(lines.get(key, 0)), 0) * 100 for _ in YEARS)
-        for key in rules.budgeted(books.lines(session))
+    last_outcome = books.find_outcome(session, year - 1)
+    ore_by_line = last_outcome.lines if last_outcome and last_outcome.whole_year else {}
+    amounts = {
+        BudgetItem(key): tuple(
+            max(whole_kronor(ore_by_line.get(key, 0)), 0) * 100 for _ in YEAR_OFFSETS
+        )
+        for key in rules.filter_budget_lines(books.load_lines(session))
     }
-    frames = {one.year: whole_kronor(one.ore) * 100 for one in frame_queries.list_frames(session)}
+    frames = {
+        frame.year: whole_kronor(frame.ore) * 100 for frame in frame_queries.list_frames(session)
+    }
     if year in frames:
-        found |= {BudgetItem(key): NOTHING for key in FRAME_LINES}
-        found[BudgetItem(INDIVIDUAL)] = tuple(frames.get(year + at, frames[year]) for at in YEARS)
-    return found
+        amounts |= {BudgetItem(key): ZERO_AMOUNTS for key in FRAME_LINES}
+        amounts[BudgetItem(INDIVIDUAL)] = tuple(
+            frames.get(year + year_offset, frames[year]) for year_offset in YEAR_OFFSETS
+        )
+    return amounts
 
 
-def follow_contributions(session: Session, actor: Actor | None, year: int) -> None:
+def sync_draft_contributions(session: Session, actor: Actor | None, year: int) -> None:
     """Update a year's draft, if any, with the members' current contributions."""
-    row = queries.open_version(session, year)
-    if row is None or row.state is not BudgetState.DRAFT:
+    draft = queries.find_open_version(session, year)
+    if draft is None or draft.state is not BudgetState.DRAFT:
         return
-    paid = queries.decided_by_line(session, year)
-    _put(session, row, rules.with_contributions(queries.plan_of(session, row).amounts, paid))
-    did = f"registrerade medlemmarnas bidrag i version {row.number}"
-    log(session, actor, locked(session, year), "written", did)
+    decided_by_line = queries.sum_decided_by_line(session, year)
+    _set_amounts(
+        session,
+        draft,
+        rules.apply_contributions(queries.load_plan(session, draft).amounts, decided_by_line),
+    )
+    message = f"registrerade medlemmarnas bidrag i version {draft.number}"
+    record_change(session, actor, lock_budget_year(session, year), "written", message)
 
 
-def _draft(row: Budget) -> None:
-    if row.state is not BudgetState.DRAFT:
+def _require_draft(budget: Budget) -> None:
+    if budget.state is not BudgetState.DRAFT:
         raise DomainError("budget.locked")
 
 
-def write(
+def save_draft(
     session: Session,
     *,
     actor: Actor | None,
@@ -162,43 +200,57 @@ def write(
         DomainError: ``budget.locked``, or on an amount.
         EditConflict: when somebody else has written other amounts since ``version``.
     """
-    year = locked(session, row.year)
-    _draft(row)
-    before = queries.plan_of(session, row)
+    budget_year = lock_budget_year(session, row.year)
+    _require_draft(row)
+    saved_plan = queries.load_plan(session, row)
     require_no_personal_numbers(comment=" ".join([comment, *(item.name for item in amounts)]))
-    rules.check(amounts, rules.budgeted(before.lines))
-    amounts = _with_projects(session, amounts)
+    rules.require_valid_amounts(amounts, rules.filter_budget_lines(saved_plan.lines))
+    amounts = _attach_projects(session, amounts)
     changes = [
         (
-            item.field(at),
-            f"{item.label(before.lines)} {row.year + at}",
+            item.field(year_offset),
+            f"{item.label(saved_plan.lines)} {row.year + year_offset}",
             format_kronor(new),
             format_kronor(old),
         )
-        for item in rules.in_order({*amounts, *before.amounts}, before.lines)
-        for at in YEARS
-        if (new := amounts.get(item, NOTHING)[at]) != (old := before.amounts.get(item, NOTHING)[at])
+        for item in rules.sort_items({*amounts, *saved_plan.amounts}, saved_plan.lines)
+        for year_offset in YEAR_OFFSETS
+        if (new := amounts.get(item, ZERO_AMOUNTS)[year_offset])
+        != (old := saved_plan.amounts.get(item, ZERO_AMOUNTS)[year_offset])
     ]
     if comment != row.comment:
         changes.append(("comment", "Kommentar", comment, row.comment))
-    outside = sorted({one.name for one in amounts if one.is_planned and one.name in reserved})
-    if outside != row.reserved:
-        changes.append(("reserved", "Söks inte", join_words(outside), join_words(row.reserved)))
-    if not editing.save(session, year, {}, version=version, texts=changes):
+    reserved_names = sorted(
+        {item.name for item in amounts if item.is_planned and item.name in reserved}
+    )
+    if reserved_names != row.reserved:
+        changes.append(
+            ("reserved", "Söks inte", join_words(reserved_names), join_words(row.reserved))
+        )
+    if not editing.save(session, budget_year, {}, version=version, texts=changes):
         return
-    _put(session, row, amounts)
-    row.comment, row.reserved = comment, outside
-    were = "\n".join(f"{label}: {old or '(tomt)'}" for _, label, _, old in changes)
-    did = f"ändrade version {row.number} av budgeten för {row.year}"
-    _note(session, actor, year, "written", did, replaced=[("Före ändringen", were)])
+    _set_amounts(session, row, amounts)
+    row.comment, row.reserved = comment, reserved_names
+    previous_text = "\n".join(f"{label}: {old or '(tomt)'}" for _, label, _, old in changes)
+    message = f"ändrade version {row.number} av budgeten för {row.year}"
+    _record_audit(
+        session,
+        actor,
+        budget_year,
+        "written",
+        message,
+        replaced=[("Före ändringen", previous_text)],
+    )
 
 
-def discard(session: Session, *, actor: Actor | None, row: Budget, version: int) -> None:
+def discard_draft(session: Session, *, actor: Actor | None, row: Budget, version: int) -> None:
     """Delete a draft; raises DomainError if it has been sent to the members."""
-    year = locked(session, row.year, version)
-    _draft(row)
-    consulted = queries.consultation(session, row.year)
-    if consulted and consulted.budget_id == row.id:
+    budget_year = lock_budget_year(session, row.year, version)
+    _require_draft(row)
+    consultation = queries.find_consultation(session, row.year)
+    if consultation and consultation.budget_id == row.id:
         raise DomainError("budget.consulted")
     session.delete(row)
-    log(session, actor, year, "discarded", f"tog bort utkastet till version {row.number}")
+    record_change(
+        session, actor, budget_year, "discarded", f"tog bort utkastet till version {row.number}"
+    )

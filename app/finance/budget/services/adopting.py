@@ -12,8 +12,8 @@ from app.finance.budget import documents, queries
 from app.finance.budget.domain import consulting
 from app.finance.budget.domain.plan import BudgetPlan, BudgetState
 from app.finance.budget.models import Budget, BudgetYear
-from app.finance.budget.services import case_of, locked, log
-from app.finance.budget.services.consulting import close
+from app.finance.budget.services import get_or_open_case_id, lock_budget_year, record_change
+from app.finance.budget.services.consulting import close_consultation
 from app.funding.figures.services import store_as_word
 from app.funding.rulings.queries import frame as frame_queries
 from app.funding.rulings.services import frame
@@ -26,45 +26,59 @@ from app.meetings.calendar import services as calendar
 from app.meetings.calendar.domain import DutyKind
 
 
-def _open_plan(session: Session, row: Budget) -> BudgetPlan:
+def _load_decidable_plan(session: Session, budget: Budget) -> BudgetPlan:
     """Load a version's plan, rejecting one that is already adopted or is empty."""
-    if row.state is BudgetState.ADOPTED:
+    if budget.state is BudgetState.ADOPTED:
         raise DomainError("budget.changed")
-    plan = queries.plan_of(session, row)
+    plan = queries.load_plan(session, budget)
     if not plan.by_line():
-        raise DomainError("budget.empty", year=row.year)
+        raise DomainError("budget.empty", year=budget.year)
     return plan
 
 
-def propose(session: Session, *, actor: Actor, row: Budget, version: int, meeting_id: int) -> None:
+def propose_budget(
+    session: Session, *, actor: Actor, row: Budget, version: int, meeting_id: int
+) -> None:
     """Lock a version and put it on a meeting's agenda, with the members' views as an annex.
 
     Raises:
         DomainError: ``budget.empty``, or on ``meeting``.
     """
-    year = locked(session, row.year, version)
-    plan = _open_plan(session, row)
-    meeting = next((m for m in queries.board_meetings(session) if m.meeting_id == meeting_id), None)
+    budget_year = lock_budget_year(session, row.year, version)
+    plan = _load_decidable_plan(session, row)
+    meeting = next(
+        (
+            candidate
+            for candidate in queries.list_open_board_meetings(session)
+            if candidate.meeting_id == meeting_id
+        ),
+        None,
+    )
     if meeting is None:
         raise DomainError("budget.no_meeting", field="meeting")
-    case_id = case_of(session, actor, year)
+    case_id = get_or_open_case_id(session, actor, budget_year)
     row.state, row.clause, row.heard = BudgetState.PROPOSED, plan.clause, {}
-    paper = documents.budget_paper(session, row)
-    file = store_as_word(session, paper, actor=actor, filename=f"{paper.title}, förslag.docx")
+    document = documents.build_budget_document(session, row)
+    file = store_as_word(session, document, actor=actor, filename=f"{document.title}, förslag.docx")
     content = f"Förslag till budget för {row.year}, version {row.number}"
     register.register_record(
         session, actor=actor, case_id=case_id, content=content, file_version_ids=[file.id]
     )
     papers, background = [MatterPaper(content, file.id)], [row.comment]
-    consulted = queries.consultation(session, row.year)
-    if consulted and consulted.budget_id == row.id:
-        views = documents.views_paper(session, row.year)
-        stands = consulted.closed_on and not queries.since_consulted(session, consulted)
-        annex = consulted.annex if stands else None
-        annex = annex or store_as_word(session, views, actor=actor, filename=f"{views.title}.docx")
-        papers.append(MatterPaper(views.title, annex.id))
-        said = consulting.summary([one.answer for one in consulted.views])
-        background.append(f"Förslaget har varit på samråd. {said}")
+    consultation = queries.find_consultation(session, row.year)
+    if consultation and consultation.budget_id == row.id:
+        views_document = documents.build_member_views_document(session, row.year)
+        is_annex_current = (
+            consultation.closed_on
+            and not queries.describe_changes_since_consultation(session, consultation)
+        )
+        annex = consultation.annex if is_annex_current else None
+        annex = annex or store_as_word(
+            session, views_document, actor=actor, filename=f"{views_document.title}.docx"
+        )
+        papers.append(MatterPaper(views_document.title, annex.id))
+        answers_summary = consulting.summary([view.answer for view in consultation.views])
+        background.append(f"Förslaget har varit på samråd. {answers_summary}")
     board_matter = db.or_404(matters.find_matter(session, case_id))
     matter = AgendaMatter(
         case_id,
@@ -75,43 +89,59 @@ def propose(session: Session, *, actor: Actor, row: Budget, version: int, meetin
     )
     agenda_services.take_case_off_agenda(session, actor, case_id)  # with its earlier annexes
     matters.place_on_agenda(board_matter, actor=actor, meeting_id=meeting_id, proposal=matter)
-    did = f"lade version {row.number} på dagordningen för {meeting.held_on}"
-    log(session, actor, year, "proposed", did)
+    message = f"lade version {row.number} på dagordningen för {meeting.held_on}"
+    record_change(session, actor, budget_year, "proposed", message)
 
 
-def withdraw(session: Session, *, actor: Actor, row: Budget, version: int) -> None:
+def withdraw_proposal(session: Session, *, actor: Actor, row: Budget, version: int) -> None:
     """Turn a proposal back into a draft, and remove it from the agendas that are still open."""
-    year = locked(session, row.year, version)
+    budget_year = lock_budget_year(session, row.year, version)
     if row.state is not BudgetState.PROPOSED:
         raise DomainError("budget.changed")
     if row.held:
         raise DomainError("budget.held")
     row.state, row.clause = BudgetState.DRAFT, ""
-    agenda_services.take_case_off_agenda(session, actor, case_of(session, actor, year))
-    log(session, actor, year, "withdrawn", f"låste upp version {row.number} för ändring")
+    agenda_services.take_case_off_agenda(
+        session, actor, get_or_open_case_id(session, actor, budget_year)
+    )
+    record_change(
+        session, actor, budget_year, "withdrawn", f"låste upp version {row.number} för ändring"
+    )
 
 
-def adopt(session: Session, actor: Actor | None, row: Budget, signed: DecisionRecorded) -> None:
+def adopt_by_paragraph(
+    session: Session, actor: Actor | None, budget: Budget, decision: DecisionRecorded
+) -> None:
     """Adopt a budget version by an attested § (rule DEC). Idempotent."""
-    year = locked(session, row.year)
-    if row.state is not BudgetState.ADOPTED:
-        _adopt(
-            session, actor, year, row, signed.paragraph_label, signed.meeting_on, signed.record_id
+    budget_year = lock_budget_year(session, budget.year)
+    if budget.state is not BudgetState.ADOPTED:
+        _mark_adopted(
+            session,
+            actor,
+            budget_year,
+            budget,
+            decision.paragraph_label,
+            decision.meeting_on,
+            decision.record_id,
         )
 
 
-def revoke(session: Session, actor: Actor | None, row: Budget, sentence: str) -> None:
+def revoke_adoption(
+    session: Session, actor: Actor | None, budget: Budget, audit_message: str
+) -> None:
     """Turn the latest adopted version back into a draft, and update the frames."""
-    row.state, row.reference, row.decided_on = BudgetState.DRAFT, "", None
-    row.adopted_by_id, row.clause = None, ""
-    log(session, actor, locked(session, row.year), "taken_back", sentence)
-    if row.number == 1:
-        calendar.unmark_duty(session, actor=actor, year=row.year - 1, kind=DutyKind.BUDGET)
-    for year in queries.plan_of(session, row).years:
-        _set_frame(session, actor, year, row.year)
+    budget.state, budget.reference, budget.decided_on = BudgetState.DRAFT, "", None
+    budget.adopted_by_id, budget.clause = None, ""
+    record_change(
+        session, actor, lock_budget_year(session, budget.year), "taken_back", audit_message
+    )
+    if budget.number == 1:
+        calendar.unmark_duty(session, actor=actor, year=budget.year - 1, kind=DutyKind.BUDGET)
+    for year in queries.load_plan(session, budget).years:
+        _update_frame(session, actor, year, budget.year)
 
 
-def enter_decision(
+def record_external_adoption(
     session: Session, *, actor: Actor | None, row: Budget, version: int, day: date, reference: str
 ) -> None:
     """Adopt a draft by a decision that was taken outside Klubba.
@@ -119,107 +149,139 @@ def enter_decision(
     Raises:
         DomainError: on ``day`` or ``reference``; when the version is before the board here.
     """
-    year = locked(session, row.year, version)
-    _open_plan(session, row)
+    budget_year = lock_budget_year(session, row.year, version)
+    _load_decidable_plan(session, row)
     if row.state is not BudgetState.DRAFT:
         raise DomainError("budget.locked")
     if day > clock.today():
         raise DomainError("budget.future", field="day")
-    before = queries.adopted(session, row.year)
-    if before and before.decided_on and day < before.decided_on:
-        raise DomainError("budget.before", field="day", day=before.decided_on)
+    previous_version = queries.find_adopted_version(session, row.year)
+    if previous_version and previous_version.decided_on and day < previous_version.decided_on:
+        raise DomainError("budget.before", field="day", day=previous_version.decided_on)
     reference = reference.strip()
     if not reference:
         raise DomainError("budget.no_reference", field="reference")
-    _adopt(session, actor, year, row, f"§ {reference}" if reference.isdigit() else reference, day)
+    _mark_adopted(
+        session,
+        actor,
+        budget_year,
+        row,
+        f"§ {reference}" if reference.isdigit() else reference,
+        day,
+    )
 
 
-def take_back(session: Session, *, actor: Actor | None, row: Budget, version: int) -> None:
+def undo_external_adoption(
+    session: Session, *, actor: Actor | None, row: Budget, version: int
+) -> None:
     """Turn the latest version back into a draft, if the office entered its adoption by hand."""
-    locked(session, row.year, version)
-    latest = queries.versions(session, row.year)[0]
+    lock_budget_year(session, row.year, version)
+    latest = queries.list_versions(session, row.year)[0]
     if latest is not row or row.state is not BudgetState.ADOPTED or row.adopted_by_id:
         raise DomainError("budget.stands")
-    did = (
+    message = (
         f"ångrade registreringen av att version {row.number} fastställdes {row.decided_on}, "
         f"{row.reference}"
     )
-    revoke(session, actor, row, did)
+    revoke_adoption(session, actor, row, message)
 
 
-def _adopt(
+def _mark_adopted(
     session: Session,
     actor: Actor | None,
-    year: BudgetYear,
-    row: Budget,
+    budget_year: BudgetYear,
+    budget: Budget,
     reference: str,
     day: date,
     record_id: int | None = None,
 ) -> None:
     """Mark a version adopted, update the frames, close the samråd and mark the duty done."""
-    row.state, row.reference, row.decided_on = BudgetState.ADOPTED, reference, day
-    row.adopted_by_id, row.heard, row.held = record_id, {}, False
-    did = f"registrerade att version {row.number} fastställdes {day}, {reference}"
-    log(session, actor, year, "adopted", did)
-    for one in queries.plan_of(session, row).years:
-        _set_frame(session, actor, one, row.year)
-    consulted = queries.consultation(session, row.year)
-    if consulted and not consulted.closed_on:
-        close(session, actor=actor, found=consulted)
-    if row.number == 1:  # rule F18
+    budget.state, budget.reference, budget.decided_on = BudgetState.ADOPTED, reference, day
+    budget.adopted_by_id, budget.heard, budget.held = record_id, {}, False
+    message = f"registrerade att version {budget.number} fastställdes {day}, {reference}"
+    record_change(session, actor, budget_year, "adopted", message)
+    for plan_year in queries.load_plan(session, budget).years:
+        _update_frame(session, actor, plan_year, budget.year)
+    consultation = queries.find_consultation(session, budget.year)
+    if consultation and not consultation.closed_on:
+        close_consultation(session, actor=actor, found=consultation)
+    if budget.number == 1:  # rule F18
         calendar.mark_duty(
             session,
             actor=actor,
-            year=row.year - 1,
+            year=budget.year - 1,
             kind=DutyKind.BUDGET,
             done_on=min(day, clock.today()),
             reference=reference,
         )
 
 
-def _set_frame(session: Session, actor: Actor | None, year: int, changed: int) -> None:
+def _update_frame(session: Session, actor: Actor | None, year: int, changed_year: int) -> None:
     """Set a year's frame from its own budget, or else the latest plan for it (rule FRAME).
 
     ``changed_year`` is the year whose budget has just been adopted or revoked.
     """
-    row, had = queries.latest_until(session, year), frame_queries.find_frame(session, year)
-    plan = queries.plan_of(session, row) if row else None
+    budget, current_frame = (
+        queries.find_latest_adopted_until(session, year),
+        frame_queries.find_frame(session, year),
+    )
+    plan = queries.load_plan(session, budget) if budget else None
     if (
         plan
-        and plan.year <= changed
+        and plan.year <= changed_year
         and year in plan.planned_years
         and (plan.year == year or plan.for_initiatives(year))
     ):
-        what = "Budget" if plan.year == year else "Plan i budget"
-        ore, source = plan.frame(year), f"{what} {plan.year}, {plan.reference}, {plan.decided_on}"
-        version = had.version_id if had else 0
+        source_label = "Budget" if plan.year == year else "Plan i budget"
+        ore, source = (
+            plan.frame(year),
+            f"{source_label} {plan.year}, {plan.reference}, {plan.decided_on}",
+        )
+        version = current_frame.version_id if current_frame else 0
         frame.write_frame(session, actor=actor, year=year, ore=ore, source=source, version=version)
-    elif had and had.source.startswith((f"Budget {changed},", f"Plan i budget {changed},")):
-        frame.remove_frame(session, actor=actor, frame=had)
+    elif current_frame and current_frame.source.startswith(
+        (f"Budget {changed_year},", f"Plan i budget {changed_year},")
+    ):
+        frame.remove_frame(session, actor=actor, frame=current_frame)
 
 
-def freeze(session: Session, *, actor: Actor | None, year: int) -> int | None:
+def hold_open_version(session: Session, *, actor: Actor | None, year: int) -> int | None:
     """Lock the open version for a verksamhetsplan that prints it; return its id, if any."""
-    found, row = locked(session, year), queries.open_version(session, year)
-    if row is None:
+    budget_year, budget = lock_budget_year(session, year), queries.find_open_version(session, year)
+    if budget is None:
         return None
-    _open_plan(session, row)
-    row.state, row.held = BudgetState.PROPOSED, True
-    log(session, actor, found, "held", f"låste version {row.number} i Verksamhetsplan och budget")
-    return row.id
+    _load_decidable_plan(session, budget)
+    budget.state, budget.held = BudgetState.PROPOSED, True
+    record_change(
+        session,
+        actor,
+        budget_year,
+        "held",
+        f"låste version {budget.number} i Verksamhetsplan och budget",
+    )
+    return budget.id
 
 
-def unlock(session: Session, *, actor: Actor | None, budget_id: int) -> None:
+def release_held_version(session: Session, *, actor: Actor | None, budget_id: int) -> None:
     """Release a budget version that was held by a verksamhetsplan, now unlocked."""
-    row = session.get_one(Budget, budget_id)
-    year = locked(session, row.year)
-    if row.held:
-        row.state, row.held = BudgetState.PROPOSED if row.clause else BudgetState.DRAFT, False
-        log(session, actor, year, "released", f"tog version {row.number} ur det låsta dokumentet")
+    budget = session.get_one(Budget, budget_id)
+    budget_year = lock_budget_year(session, budget.year)
+    if budget.held:
+        budget.state, budget.held = (
+            BudgetState.PROPOSED if budget.clause else BudgetState.DRAFT,
+            False,
+        )
+        record_change(
+            session,
+            actor,
+            budget_year,
+            "released",
+            f"tog version {budget.number} ur det låsta dokumentet",
+        )
 
 
-def adopt_by(
+def adopt_with_plan(
     session: Session, *, actor: Actor | None, budget_id: int, decision: DecisionRecorded
 ) -> None:
     """Adopt a version by the attested § that adopts its verksamhetsplan."""
-    adopt(session, actor, session.get_one(Budget, budget_id), decision)
+    adopt_by_paragraph(session, actor, session.get_one(Budget, budget_id), decision)

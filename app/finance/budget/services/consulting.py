@@ -12,9 +12,9 @@ from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.finance.budget import documents, notifications, queries
 from app.finance.budget.domain import consulting
-from app.finance.budget.domain.consulting import NEEDS_TEXT, STANCE_WORDS, Answer
+from app.finance.budget.domain.consulting import NEEDS_TEXT, STANCE_LABELS, Answer
 from app.finance.budget.models import BudgetYear, Consultation, MemberView
-from app.finance.budget.services import case_of, locked
+from app.finance.budget.services import get_or_open_case_id, lock_budget_year
 from app.funding.applications.services import store_text_file
 from app.funding.figures.domain.exhibits import WholeDocument
 from app.funding.figures.services import store_as_word
@@ -31,16 +31,16 @@ from app.meetings.calendar.domain import DutyKind
 plan_papers: Hook[[Session, int], WholeDocument | None] = Hook()
 """Answers with a year's whole verksamhetsplan och budget, when it is fit to leave the office."""
 
-_note = audit_log.Recorder("consultation")
-_SECRET = 32  # the length by which the outbox recognizes a secret link
+_record_audit = audit_log.Recorder("consultation")
+_TOKEN_BYTES = 32  # the length by which the outbox recognizes a secret link
 
 
-def whole_plan(session: Session, year: int) -> WholeDocument | None:
+def find_full_plan_document(session: Session, year: int) -> WholeDocument | None:
     """Return the full verksamhetsplan that can be sent instead of the budget alone."""
     return next(filter(None, plan_papers(session, year)), None)
 
 
-def send_out(
+def send_proposal(
     session: Session,
     *,
     actor: Actor | None,
@@ -57,86 +57,99 @@ def send_out(
     Raises:
         DomainError: on ``due_on`` or ``message``; without a proposal, or when it has been sent.
     """
-    found, row = locked(session, year), queries.open_version(session, year)
-    if queries.consultation(session, year):
+    budget_year, budget = lock_budget_year(session, year), queries.find_open_version(session, year)
+    if queries.find_consultation(session, year):
         raise DomainError("consultation.exists")
-    if row is None or not row.lines:
+    if budget is None or not budget.lines:
         raise DomainError("consultation.no_draft", year=year)
     if due_on < clock.today():
         raise DomainError("consultation.day", field="due_on")
     require_no_personal_numbers(message=message)
-    members, case_id = queries.members(session, year), case_of(session, actor, found)
-    paper = (whole_plan(session, year) if whole else None) or documents.budget_paper(session, row)
-    file = store_as_word(session, paper, actor=actor, filename=f"{paper.title}, för samråd.docx")
+    members, case_id = (
+        queries.list_members(session, year),
+        get_or_open_case_id(session, actor, budget_year),
+    )
+    document = (
+        find_full_plan_document(session, year) if whole else None
+    ) or documents.build_budget_document(session, budget)
+    file = store_as_word(
+        session, document, actor=actor, filename=f"{document.title}, för samråd.docx"
+    )
     register.register_record(
         session,
         actor=actor,
         case_id=case_id,
-        content=f"{paper.title}, förslag för samråd",
+        content=f"{document.title}, förslag för samråd",
         is_public=True,
         direction=RecordDirection.OUT,
-        counterpart=join_words(one.name for one in members),
+        counterpart=join_words(member.name for member in members),
         file_version_ids=[file.id],
     )
-    made = Consultation(
+    consultation = Consultation(
         year=year,
-        budget_id=row.id,
+        budget_id=budget.id,
         amounts=[
-            [item.line, item.name, item.activity and item.activity.initiative_id, *years]
-            for item, years in queries.plan_of(session, row).amounts.items()
+            [item.line, item.name, item.activity and item.activity.initiative_id, *yearly_amounts]
+            for item, yearly_amounts in queries.load_plan(session, budget).amounts.items()
         ],
         proposal=file,
         message=message,
         sent_on=clock.today(),
         due_on=due_on,
-        views=[MemberView(member_id=one.id) for one in members],
+        views=[MemberView(member_id=member.id) for member in members],
     )
-    session.add(made)
-    _note(session, actor, made, "sent", f"skickade budgetförslaget för {year} på samråd")
-    for view in made.views:
-        _invite(session, view, emails.get(view.member_id, ""))
-    return made
+    session.add(consultation)
+    _record_audit(
+        session, actor, consultation, "sent", f"skickade budgetförslaget för {year} på samråd"
+    )
+    for view in consultation.views:
+        _email_answer_link(session, view, emails.get(view.member_id, ""))
+    return consultation
 
 
-def _invite(session: Session, view: MemberView, email: str) -> None:
+def _email_answer_link(session: Session, view: MemberView, email: str) -> None:
     if email:
-        token = secrets.token_urlsafe(_SECRET)
+        token = secrets.token_urlsafe(_TOKEN_BYTES)
         view.email, view.token_hash = email, hash_token(token)
         notifications.queue_consultation(session, view, token)
 
 
-def _open(session: Session, found: Consultation, *, by_link: bool = False) -> BudgetYear:
+def _lock_open_consultation(
+    session: Session, consultation: Consultation, *, by_link: bool = False
+) -> BudgetYear:
     """Lock and return the budget year; raise DomainError if the samråd is closed."""
-    year = locked(session, found.year)
-    if found.closed_on:
+    budget_year = lock_budget_year(session, consultation.year)
+    if consultation.closed_on:
         raise DomainError("consultation.over" if by_link else "consultation.closed")
-    return year
+    return budget_year
 
 
 def has_link_expired(consultation: Consultation) -> bool:
-    return clock.today() > consultation.due_on + consulting.LINK_OUTLASTS
+    return clock.today() > consultation.due_on + consulting.LINK_GRACE_PERIOD
 
 
-def _take_turn(view: MemberView, version: int) -> None:
+def _check_and_bump_version(view: MemberView, version: int) -> None:
     if version != view.version_id:
         raise DomainError("consultation.changed")
     view.version_id += 1
 
 
-def send_again(
+def resend_link(
     session: Session, *, actor: Actor | None, view: MemberView, version: int, email: str
 ) -> None:
     """E-mail one member a new answer link, which invalidates the old one."""
-    _open(session, view.consultation)
+    _lock_open_consultation(session, view.consultation)
     if has_link_expired(view.consultation):
         raise DomainError("consultation.too_late_for_link")
-    _take_turn(view, version)
-    _invite(session, view, email)
-    _note(session, actor, view.consultation, "sent", f"skickade en ny länk till {view.member.name}")
+    _check_and_bump_version(view, version)
+    _email_answer_link(session, view, email)
+    _record_audit(
+        session, actor, view.consultation, "sent", f"skickade en ny länk till {view.member.name}"
+    )
 
 
-def answer(
-    session: Session, *, actor: Actor | None, view: MemberView, version: int, said: Answer
+def save_answer(
+    session: Session, *, actor: Actor | None, view: MemberView, version: int, answer: Answer
 ) -> None:
     """Save and register a member's answer, replacing any earlier one.
 
@@ -145,85 +158,92 @@ def answer(
     Raises:
         DomainError: on ``text`` or ``answered_on``; when the samråd is closed.
     """
-    year, found = _open(session, view.consultation, by_link=actor is None), view.consultation
-    if actor is None and has_link_expired(found):
+    budget_year, consultation = (
+        _lock_open_consultation(session, view.consultation, by_link=actor is None),
+        view.consultation,
+    )
+    if actor is None and has_link_expired(consultation):
         raise DomainError("consultation.link_expired")
-    if said == view.answer:  # sent twice
+    if answer == view.answer:  # sent twice
         return
-    _take_turn(view, version)
-    if said.stance in NEEDS_TEXT and not said.text:
+    _check_and_bump_version(view, version)
+    if answer.stance in NEEDS_TEXT and not answer.text:
         raise DomainError("consultation.no_text", field="text")
-    if said.answered_on > clock.today():
+    if answer.answered_on > clock.today():
         raise DomainError("budget.future", field="answered_on")
-    if said.answered_on < found.sent_on:
-        raise DomainError("consultation.early", field="answered_on", day=found.sent_on)
-    require_no_personal_numbers(text=said.text, answered_by=said.answered_by)
+    if answer.answered_on < consultation.sent_on:
+        raise DomainError("consultation.early", field="answered_on", day=consultation.sent_on)
+    require_no_personal_numbers(text=answer.text, answered_by=answer.answered_by)
     if actor is None:
         try:
             quotas.spend(session, consulting.ANSWERS_BY_LINK, view.token_hash)
         except LimitReached:  # the link usually expires before the quota resets
             raise LimitReached("consultation.link_used_up") from None
     replaced = [(view.member.name, view.answer.words)] if view.answer else []
-    view.stance, view.text, view.answered_on = said.stance, said.text, said.answered_on
-    view.answered_by, view.typed_by = said.answered_by, actor.name if actor else ""
-    title = f"Svar i samrådet om budgeten för {found.year}"
+    view.stance, view.text, view.answered_on = answer.stance, answer.text, answer.answered_on
+    view.answered_by, view.typed_by = answer.answered_by, actor.name if actor else ""
+    title = f"Svar i samrådet om budgeten för {consultation.year}"
     register.register_record(
         session,
         actor=actor,
-        case_id=case_of(session, actor, year),
+        case_id=get_or_open_case_id(session, actor, budget_year),
         content=title,
         direction=RecordDirection.IN,
-        dated=said.answered_on,
+        dated=answer.answered_on,
         counterpart=view.member.name,
-        file_version_ids=[store_text_file(session, actor, title, said.words).id],
+        file_version_ids=[store_text_file(session, actor, title, answer.words).id],
     )
-    how, stance = "registrerade" if actor else "tog emot", STANCE_WORDS[said.stance].lower()
-    did = f"{how} svaret från {view.member.name}: {stance}"
-    _note(session, actor, found, "answered", did, replaced=replaced)
+    verb, stance = "registrerade" if actor else "tog emot", STANCE_LABELS[answer.stance].lower()
+    message = f"{verb} svaret från {view.member.name}: {stance}"
+    _record_audit(session, actor, consultation, "answered", message, replaced=replaced)
     if actor is None:
-        notifications.queue_consultation_receipt(session, view, said.words)
+        notifications.queue_consultation_receipt(session, view, answer.words)
 
 
-def close(session: Session, *, actor: Actor | None, found: Consultation) -> None:
+def close_consultation(session: Session, *, actor: Actor | None, found: Consultation) -> None:
     """Close the samråd, register the answers as an annex, and mark the duty done (rule F18)."""
-    year = _open(session, found)
-    paper = documents.views_paper(session, found.year)
-    name = f"{paper.title}.docx"
-    found.annex = store_as_word(session, paper, actor=actor, filename=name, after=found.annex)
+    budget_year = _lock_open_consultation(session, found)
+    document = documents.build_member_views_document(session, found.year)
+    filename = f"{document.title}.docx"
+    found.annex = store_as_word(
+        session, document, actor=actor, filename=filename, after=found.annex
+    )
     found.closed_on = clock.today()
     register.register_record(
         session,
         actor=actor,
-        case_id=case_of(session, actor, year),
-        content=paper.title,
+        case_id=get_or_open_case_id(session, actor, budget_year),
+        content=document.title,
         file_version_ids=[found.annex.id],
     )
-    said = consulting.summary([one.answer for one in found.views])
-    _note(session, actor, found, "closed", f"avslutade samrådet. {said}".rstrip("."))
+    answers_summary = consulting.summary([view.answer for view in found.views])
+    _record_audit(
+        session, actor, found, "closed", f"avslutade samrådet. {answers_summary}".rstrip(".")
+    )
     calendar.mark_duty(
         session,
         actor=actor,
         year=found.year - 1,
         kind=DutyKind.CONSULTATION,
         done_on=found.closed_on,
-        reference=f"Ärende {db.or_404(year.case).number}",
+        reference=f"Ärende {db.or_404(budget_year.case).number}",
     )
 
 
-def reopen(session: Session, *, actor: Actor | None, found: Consultation) -> None:
+def reopen_consultation(session: Session, *, actor: Actor | None, found: Consultation) -> None:
     """Reopen a closed samråd for late answers, unless the budget is already adopted."""
-    locked(session, found.year)
-    if not found.closed_on or queries.adopted(session, found.year):
+    lock_budget_year(session, found.year)
+    if not found.closed_on or queries.find_adopted_version(session, found.year):
         raise DomainError("budget.changed")
     found.closed_on = None
-    _note(session, actor, found, "reopened", "öppnade samrådet igen")
+    _record_audit(session, actor, found, "reopened", "öppnade samrådet igen")
     calendar.unmark_duty(session, actor=actor, year=found.year - 1, kind=DutyKind.CONSULTATION)
 
 
-def call_off(session: Session, *, actor: Actor | None, found: Consultation) -> None:
+def cancel_consultation(session: Session, *, actor: Actor | None, found: Consultation) -> None:
     """Delete a samråd that nobody has answered, so that another proposal can be sent."""
-    _open(session, found)
-    if any(one.answer for one in found.views):
+    _lock_open_consultation(session, found)
+    if any(view.answer for view in found.views):
         raise DomainError("consultation.answered")
-    _note(session, actor, found, "called_off", "återkallade samrådet", gone=True)
+    _record_audit(session, actor, found, "called_off", "återkallade samrådet", gone=True)
     session.delete(found)

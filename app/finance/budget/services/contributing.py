@@ -19,35 +19,41 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.kernel.database import audit_log, db
 
-_note = audit_log.Recorder("contribution")
+_record_audit = audit_log.Recorder("contribution")
 
 
-def _locked(session: Session, year: int, version: int) -> ContributionYear | None:
+def _lock_contribution_year(session: Session, year: int, version: int) -> ContributionYear | None:
     """Lock and return a year's contributions, if any; reject a stale ``version``."""
-    services.wait_for(session, year)
-    found = queries.contribution_year(session, year)
-    if version != (found.version_id if found else 0):
+    services.lock_year(session, year)
+    contribution_year = queries.find_contribution_year(session, year)
+    if version != (contribution_year.version_id if contribution_year else 0):
         raise DomainError("budget.changed")
-    return found
+    return contribution_year
 
 
-def _log(
-    session: Session, actor: Actor | None, found: ContributionYear, action: str, did: str
+def _record_change(
+    session: Session,
+    actor: Actor | None,
+    contribution_year: ContributionYear,
+    action: str,
+    message: str,
 ) -> None:
-    found.version_id += 1
-    _note(session, actor, found, action, did)
+    contribution_year.version_id += 1
+    _record_audit(session, actor, contribution_year, action, message)
 
 
-def _check_covered(found: ContributionYear, row: Contribution, field: str) -> None:
+def _require_decided_covers_entries(
+    contribution_year: ContributionYear, contribution: Contribution, field: str
+) -> None:
     """Reject a decided amount that is below what is already requested or received."""
-    one = queries.standing(found, row)
-    if (taken := max(one.requested, one.received)) > one.decided:
+    share = queries.build_member_share(contribution_year, contribution)
+    if (committed_ore := max(share.requested, share.received)) > share.decided:
         raise DomainError(
-            "contribution.below", field=field, member=one.name, taken=format_kronor(taken)
+            "contribution.below", field=field, member=share.name, taken=format_kronor(committed_ore)
         )
 
 
-def share_out(
+def split_contributions(
     session: Session,
     *,
     actor: Actor | None,
@@ -62,25 +68,49 @@ def share_out(
     Raises:
         DomainError: on ``total`` or a key; when a member has been asked for more than its share.
     """
-    found = _locked(session, year, version) or ContributionYear(year=year, version_id=0)
-    shares = sharing.split(ore, queries.members(session, year), basis, keys)
-    before = queries.nearest_contributions(session, year)
-    found.ore, found.basis, found.giro = ore, basis, before.giro if before else ""
-    had = {one.member_id for one in found.contributions}
-    found.contributions += [Contribution(member_id=one) for one in shares if one not in had]
-    for row in found.contributions:
-        row.key, row.by_key_ore = keys.get(row.member_id, 0), shares.get(row.member_id, 0)
-    session.add(found)
+    contribution_year = _lock_contribution_year(session, year, version) or ContributionYear(
+        year=year, version_id=0
+    )
+    shares = sharing.split_contributions(ore, queries.list_members(session, year), basis, keys)
+    nearest_year = queries.find_nearest_contribution_year(session, year)
+    contribution_year.ore, contribution_year.basis, contribution_year.giro = (
+        ore,
+        basis,
+        nearest_year.giro if nearest_year else "",
+    )
+    existing_member_ids = {
+        contribution.member_id for contribution in contribution_year.contributions
+    }
+    contribution_year.contributions += [
+        Contribution(member_id=member_id)
+        for member_id in shares
+        if member_id not in existing_member_ids
+    ]
+    for contribution in contribution_year.contributions:
+        contribution.key, contribution.by_key_ore = (
+            keys.get(contribution.member_id, 0),
+            shares.get(contribution.member_id, 0),
+        )
+    session.add(contribution_year)
     session.flush()
-    for row in found.contributions:
-        _check_covered(found, row, "total")
-    each = ", ".join(f"{one.name} {format_kronor(one.by_key)}" for one in queries.standings(found))
-    _log(session, actor, found, "shared", f"fördelade {format_kronor(ore)} för {year}: {each}")
-    services.follow_contributions(session, actor, year)
-    return found
+    for contribution in contribution_year.contributions:
+        _require_decided_covers_entries(contribution_year, contribution, "total")
+    shares_text = ", ".join(
+        f"{share.name} {format_kronor(share.by_key)}"
+        for share in queries.list_member_shares(contribution_year)
+    )
+    _record_change(
+        session,
+        actor,
+        contribution_year,
+        "shared",
+        f"fördelade {format_kronor(ore)} för {year}: {shares_text}",
+    )
+    services.sync_draft_contributions(session, actor, year)
+    return contribution_year
 
 
-def decide(
+def record_member_decision(
     session: Session,
     *,
     actor: Actor | None,
@@ -91,100 +121,141 @@ def decide(
     reference: str,
 ) -> None:
     """Record a member's own decision; an amount other than the key's needs a reference."""
-    found = db.or_404(_locked(session, year, version))
-    row = queries.contribution(found, member_id)
+    contribution_year = db.or_404(_lock_contribution_year(session, year, version))
+    contribution = queries.get_contribution(contribution_year, member_id)
     if decided < 0 or decided % 100:
         raise DomainError("contribution.total", field="decided")
-    if decided != row.by_key_ore and not reference:
+    if decided != contribution.by_key_ore and not reference:
         raise DomainError("contribution.why", field="reference")
-    row.own_ore, row.reference = None if decided == row.by_key_ore else decided, reference
-    _check_covered(found, row, "decided")
-    did = f"registrerade att {row.member.name} bidrar med {format_kronor(decided)}"
-    _log(session, actor, found, "decided", f"{did}: {reference}" if reference else did)
-    services.follow_contributions(session, actor, year)
+    contribution.own_ore, contribution.reference = (
+        None if decided == contribution.by_key_ore else decided,
+        reference,
+    )
+    _require_decided_covers_entries(contribution_year, contribution, "decided")
+    message = f"registrerade att {contribution.member.name} bidrar med {format_kronor(decided)}"
+    _record_change(
+        session,
+        actor,
+        contribution_year,
+        "decided",
+        f"{message}: {reference}" if reference else message,
+    )
+    services.sync_draft_contributions(session, actor, year)
 
 
-def request(
-    session: Session, *, actor: Actor | None, year: int, version: int, asking: Request
+def request_contributions(
+    session: Session, *, actor: Actor | None, year: int, version: int, payment_request: Request
 ) -> None:
     """Create and register a request letter per member, e-mailing those with an address.
 
     Raises:
         DomainError: on a member's amount, ``due_on``, ``giro`` or ``message``.
     """
-    found = db.or_404(_locked(session, year, version))
-    if not asking.asked:
+    contribution_year = db.or_404(_lock_contribution_year(session, year, version))
+    if not payment_request.asked:
         raise DomainError("contribution.nothing")
-    if asking.due_on < clock.today():
+    if payment_request.due_on < clock.today():
         raise DomainError("contribution.due", field="due_on")
-    require_no_personal_numbers(message=asking.message)
-    found.giro = format_giro_account(asking.giro_kind, asking.giro)
-    rows = [queries.contribution(found, member_id) for member_id in asking.asked]
-    for row in rows:
-        ore, field = asking.asked[row.member_id][0], f"ore-{row.member_id}"
-        sharing.check_entry(EntryKind.REQUESTED, ore, queries.standing(found, row), field)
+    require_no_personal_numbers(message=payment_request.message)
+    contribution_year.giro = format_giro_account(payment_request.giro_kind, payment_request.giro)
+    contributions = [
+        queries.get_contribution(contribution_year, member_id)
+        for member_id in payment_request.asked
+    ]
+    for contribution in contributions:
+        ore, field = (
+            payment_request.asked[contribution.member_id][0],
+            f"ore-{contribution.member_id}",
+        )
+        sharing.require_within_remaining(
+            EntryKind.REQUESTED,
+            ore,
+            queries.build_member_share(contribution_year, contribution),
+            field,
+        )
     heading = f"Medlemsbidrag {year}"
-    found.case = found.case or register.open_case(session, actor=actor, heading=heading)
+    contribution_year.case = contribution_year.case or register.open_case(
+        session, actor=actor, heading=heading
+    )
     session.flush()
-    for row in rows:
-        _ask(session, actor, found, row, asking)
+    for contribution in contributions:
+        _send_request(session, actor, contribution_year, contribution, payment_request)
 
 
-def _ask(
+def _send_request(
     session: Session,
     actor: Actor | None,
-    found: ContributionYear,
-    row: Contribution,
-    asking: Request,
+    contribution_year: ContributionYear,
+    contribution: Contribution,
+    payment_request: Request,
 ) -> None:
-    member, (ore, row.email) = queries.standing(found, row), asking.asked[row.member_id]
-    context = documents.request_context(session, found, member, asking, actor.name if actor else "")
+    member, (ore, contribution.email) = (
+        queries.build_member_share(contribution_year, contribution),
+        payment_request.asked[contribution.member_id],
+    )
+    context = documents.build_request_context(
+        session, contribution_year, member, payment_request, actor.name if actor else ""
+    )
     file = register.register_document(
         session,
         MEDLEMSBIDRAG,
         context,
         actor=actor,
         filename=f"{context['rubrik']}, {member.name}.docx",
-        case_id=db.or_404(found.case_id),
+        case_id=db.or_404(contribution_year.case_id),
         content=f"{context['rubrik']}: {format_kronor(ore)}",
         is_public=True,
         direction=RecordDirection.OUT,
         counterpart=member.name,
     )
-    made = ContributionEntry(
+    entry = ContributionEntry(
         kind=EntryKind.REQUESTED,
         ore=ore,
         dated=clock.today(),
-        due_on=asking.due_on,
-        sent_to=row.email,
+        due_on=payment_request.due_on,
+        sent_to=contribution.email,
         file_version_id=file.id,
     )
-    row.entries.append(made)
-    _log(session, actor, found, "requested", f"begärde {format_kronor(ore)} av {member.name}")
-    notifications.queue_contribution_request(session, found, made, file)
+    contribution.entries.append(entry)
+    _record_change(
+        session,
+        actor,
+        contribution_year,
+        "requested",
+        f"begärde {format_kronor(ore)} av {member.name}",
+    )
+    notifications.queue_contribution_request(session, contribution_year, entry, file)
 
 
-def remind(
+def send_reminder(
     session: Session, *, actor: Actor | None, year: int, version: int, member_id: int, email: str
 ) -> None:
     """E-mail a member its overdue amount, attaching the latest request that is past due."""
-    found = db.or_404(_locked(session, year, version))
-    row = queries.contribution(found, member_id)
+    contribution_year = db.or_404(_lock_contribution_year(session, year, version))
+    contribution = queries.get_contribution(contribution_year, member_id)
     today = clock.today()
-    ore = queries.standing(found, row).overdue(today)
+    ore = queries.build_member_share(contribution_year, contribution).overdue(today)
     if not ore:
         raise DomainError("budget.changed")
     *_, entry = (
-        one for one in row.standing(EntryKind.REQUESTED) if one.due_on and one.due_on < today
+        request_entry
+        for request_entry in contribution.list_active_entries(EntryKind.REQUESTED)
+        if request_entry.due_on and request_entry.due_on < today
     )
-    row.email = email
-    _log(session, actor, found, "reminded", f"påminde {row.member.name} om {format_kronor(ore)}")
+    contribution.email = email
+    _record_change(
+        session,
+        actor,
+        contribution_year,
+        "reminded",
+        f"påminde {contribution.member.name} om {format_kronor(ore)}",
+    )
     notifications.queue_contribution_reminder(
-        session, found, email, db.or_404(entry.file_version), ore
+        session, contribution_year, email, db.or_404(entry.file_version), ore
     )
 
 
-def receive(
+def record_payment(
     session: Session,
     *,
     actor: Actor | None,
@@ -195,26 +266,42 @@ def receive(
     day: date,
 ) -> None:
     """Record a payment, requested or not; raises DomainError on ``ore`` or ``day``."""
-    found = db.or_404(_locked(session, year, version))
-    row = queries.contribution(found, member_id)
-    sharing.check_entry(EntryKind.RECEIVED, ore, queries.standing(found, row), "ore")
+    contribution_year = db.or_404(_lock_contribution_year(session, year, version))
+    contribution = queries.get_contribution(contribution_year, member_id)
+    sharing.require_within_remaining(
+        EntryKind.RECEIVED, ore, queries.build_member_share(contribution_year, contribution), "ore"
+    )
     if day > clock.today():
         raise DomainError("budget.future", field="day")
     if day.year < year - 1:  # the autumn before, it may be paid in advance
         raise DomainError("contribution.too_early", field="day", year=year)
-    row.entries.append(ContributionEntry(kind=EntryKind.RECEIVED, ore=ore, dated=day))
-    did = f"registrerade att {row.member.name} betalade {format_kronor(ore)} {day}"
-    _log(session, actor, found, "received", did)
+    contribution.entries.append(ContributionEntry(kind=EntryKind.RECEIVED, ore=ore, dated=day))
+    message = f"registrerade att {contribution.member.name} betalade {format_kronor(ore)} {day}"
+    _record_change(session, actor, contribution_year, "received", message)
 
 
-def strike(
+def void_entry(
     session: Session, *, actor: Actor | None, year: int, version: int, member_id: int, entry_id: int
 ) -> None:
     """Void a request or payment, keeping it visible; notify the member if it was e-mailed."""
-    found = db.or_404(_locked(session, year, version))
-    row = queries.contribution(found, member_id)
-    entry = db.or_404(next((e for e in row.entries if e.id == entry_id and not e.struck_on), None))
+    contribution_year = db.or_404(_lock_contribution_year(session, year, version))
+    contribution = queries.get_contribution(contribution_year, member_id)
+    entry = db.or_404(
+        next(
+            (
+                candidate
+                for candidate in contribution.entries
+                if candidate.id == entry_id and not candidate.struck_on
+            ),
+            None,
+        )
+    )
     entry.struck_on = clock.today()
-    what = f"{entry.name.lower()} {entry.dated} på {format_kronor(entry.ore)}, {row.member.name}"
-    _log(session, actor, found, "struck", f"makulerade {what}")
-    notifications.queue_contribution_withdrawn(session, found, entry, row.member.name)
+    description = (
+        f"{entry.name.lower()} {entry.dated} på {format_kronor(entry.ore)}, "
+        f"{contribution.member.name}"
+    )
+    _record_change(session, actor, contribution_year, "struck", f"makulerade {description}")
+    notifications.queue_contribution_withdrawn(
+        session, contribution_year, entry, contribution.member.name
+    )

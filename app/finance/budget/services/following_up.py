@@ -7,7 +7,7 @@ from app.finance.activities.queries import read_activities
 from app.finance.budget import queries
 from app.finance.budget.domain.plan import BudgetItem
 from app.finance.budget.models import OwnForecast
-from app.finance.budget.services import locked, log
+from app.finance.budget.services import lock_budget_year, record_change
 from app.finance.ledger.domain import LedgerRow
 from app.funding.ledger.domain import Stage
 from app.funding.ledger.domain.activities import Activity
@@ -19,7 +19,7 @@ from app.kernel.core.money import format_kronor
 from app.kernel.database import db
 
 
-def expect(
+def set_own_forecast(
     session: Session, *, actor: Actor | None, year: int, row: LedgerRow, ore: int | None, why: str
 ) -> None:
     """Set the office's full-year forecast for a row; None restores the computed one.
@@ -27,45 +27,61 @@ def expect(
     Raises:
         DomainError: on ``ore`` or ``why``.
     """
-    budget_year, activity = locked(session, year), row.item.activity
-    known = read_activities(session)
-    earlier = [
+    budget_year, activity = lock_budget_year(session, year), row.item.activity
+    stored_activities = read_activities(session)
+    previous_forecasts = [
         forecast
-        for forecast in queries.own_forecasts(session, year)
-        if known.resolve(forecast.activity_id, year) == activity
+        for forecast in queries.list_own_forecasts(session, year)
+        if stored_activities.resolve(forecast.activity_id, year) == activity
         and (activity or forecast.line == row.line.key)
     ]
     if ore is None:
-        for forecast in earlier:
+        for forecast in previous_forecasts:
             session.delete(forecast)
-        if earlier:
-            log(session, actor, budget_year, "expected", f"tog bort sin prognos för {row.label}")
+        if previous_forecasts:
+            record_change(
+                session, actor, budget_year, "expected", f"tog bort sin prognos för {row.label}"
+            )
         return
-    if ore < (least := max(row.sum(Stage.BOOKED) or 0, 0)):
-        raise DomainError("forecast.low", field="ore", least=format_kronor(least))
+    if ore < (booked_ore := max(row.sum(Stage.BOOKED) or 0, 0)):
+        raise DomainError("forecast.low", field="ore", least=format_kronor(booked_ore))
     if not why:
         raise DomainError("forecast.why", field="why")
     require_no_personal_numbers(why=why)
-    if not earlier or (earlier[-1].ore, earlier[-1].why) != (ore, why):
-        about = {
+    if not previous_forecasts or (previous_forecasts[-1].ore, previous_forecasts[-1].why) != (
+        ore,
+        why,
+    ):
+        forecast_fields = {
             "year": year,
             "line": row.line.key,
             "activity_id": activities.store_activity(session, activity),
         }
-        session.add(OwnForecast(**about, ore=ore, why=why, made_on=clock.today()))
-        sentence = f"bedömde att {row.label} blir {format_kronor(ore)} under {year}: {why}"
-        log(session, actor, budget_year, "expected", sentence)
+        session.add(OwnForecast(**forecast_fields, ore=ore, why=why, made_on=clock.today()))
+        message = f"bedömde att {row.label} blir {format_kronor(ore)} under {year}: {why}"
+        record_change(session, actor, budget_year, "expected", message)
 
 
-def join(
-    session: Session, *, actor: Actor | None, year: int, item: BudgetItem, other: Activity | None
+def join_budget_item(
+    session: Session,
+    *,
+    actor: Actor | None,
+    year: int,
+    item: BudgetItem,
+    other_activity: Activity | None,
 ) -> None:
     """Join a budgeted own project to another activity from a year on; None separates them."""
-    budget_year = locked(session, year)
+    budget_year = lock_budget_year(session, year)
     project_id = db.or_404(item.activity.project_id if item.activity else None)
-    if read_activities(session).find_partner(project_id, year) != other:
-        activities.join(session, project_id, year, other)
-        outcome = f"samma insats som {other.name}" if other else "en insats för sig"
-        log(
-            session, actor, budget_year, "tied", f"angav att budgetens rad {item.name} är {outcome}"
+    if read_activities(session).find_partner(project_id, year) != other_activity:
+        activities.join_project(session, project_id, year, other_activity)
+        description = (
+            f"samma insats som {other_activity.name}" if other_activity else "en insats för sig"
+        )
+        record_change(
+            session,
+            actor,
+            budget_year,
+            "tied",
+            f"angav att budgetens rad {item.name} är {description}",
         )

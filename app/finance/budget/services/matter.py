@@ -12,29 +12,29 @@ from app.decisions.matters.services import Effect, Matter, format_citation, list
 from app.finance.budget import queries
 from app.finance.budget.domain.plan import BudgetState
 from app.finance.budget.models import Budget, BudgetYear
-from app.finance.budget.services import adopting, locked, log
+from app.finance.budget.services import adopting, lock_budget_year, record_change
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import editing
 
 
 def find_budget_matter(session: Session, case_id: int) -> Matter | None:
-    year = queries.year_of_case(session, case_id)
+    year = queries.find_budget_year_by_case(session, case_id)
     return (
         BudgetMatter(session, case_id, year)
-        if year and queries.versions(session, year.year)
+        if year and queries.list_versions(session, year.year)
         else None
     )
 
 
-def list_waiting(session: Session) -> tuple[AgendaMatter, ...]:
+def list_waiting_matters(session: Session) -> tuple[AgendaMatter, ...]:
     """List the proposed budgets that are on no agenda, such as one that was tabled."""
     candidates = (
         find_budget_matter(session, case_id) for case_id in queries.list_proposed_cases(session)
     )
     return tuple(
         AgendaMatter(
-            matter.case_id, queries.plan_of(session, matter.row).kind + f" för {matter.year.year}"
+            matter.case_id, queries.load_plan(session, matter.row).kind + f" för {matter.year.year}"
         )
         for matter in candidates
         if isinstance(matter, BudgetMatter)
@@ -52,7 +52,7 @@ class BudgetMatter(Matter):
 
     @property
     def row(self) -> Budget:
-        return queries.versions(self.session, self.year.year)[0]
+        return queries.list_versions(self.session, self.year.year)[0]
 
     @property
     def title(self) -> str:
@@ -68,7 +68,7 @@ class BudgetMatter(Matter):
 
     @property
     def version(self) -> str:
-        plan = queries.plan_of(self.session, self.row)
+        plan = queries.load_plan(self.session, self.row)
         amounts = [sorted(plan.by_line(year).items()) for year in plan.years]
         return f"{plan.number}:{editing.content_version(amounts)}"
 
@@ -78,7 +78,7 @@ class BudgetMatter(Matter):
         return True
 
     def build_ruling(self, verdict: Verdict, terms: Terms) -> MatterRuling:  # noqa: ARG002
-        clause = queries.plan_of(self.session, self.row).clause
+        clause = queries.load_plan(self.session, self.row).clause
         if verdict is Verdict.REJECT:
             clause = f"inte fastställa {self.title} (version {self.row.number})"
         return MatterRuling(verdict, {}, (clause,), self.version)
@@ -87,7 +87,7 @@ class BudgetMatter(Matter):
         super().check_ruling(ruling)
         if (
             ruling.verdict is Verdict.ADOPT
-            and not queries.plan_of(self.session, self.row).by_line()
+            and not queries.load_plan(self.session, self.row).by_line()
         ):
             raise DomainError("budget.empty", year=self.year.year)
 
@@ -107,11 +107,13 @@ class BudgetMatter(Matter):
         """List every adoption by a §, since money was granted within earlier frames too."""
         return [
             Effect(
-                row.adopted_by_id,
-                MatterRuling(Verdict.ADOPT, clauses=(queries.plan_of(self.session, row).clause,)),
+                budget.adopted_by_id,
+                MatterRuling(
+                    Verdict.ADOPT, clauses=(queries.load_plan(self.session, budget).clause,)
+                ),
             )
-            for row in queries.versions(self.session, self.year.year)
-            if row.adopted_by_id is not None
+            for budget in queries.list_versions(self.session, self.year.year)
+            if budget.adopted_by_id is not None
         ]
 
     @property
@@ -126,11 +128,11 @@ class BudgetMatter(Matter):
         )
 
     def lock(self) -> None:
-        self.year = locked(self.session, self.year.year)
+        self.year = lock_budget_year(self.session, self.year.year)
 
     def call_up(self, actor: Actor, meeting_id: int) -> None:
         version = self.year.version_id
-        adopting.propose(
+        adopting.propose_budget(
             self.session, actor=actor, row=self.row, version=version, meeting_id=meeting_id
         )
 
@@ -144,13 +146,13 @@ class BudgetMatter(Matter):
         self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
     ) -> None:
         if ruling.verdict is Verdict.ADOPT:
-            adopting.adopt(self.session, actor, self.row, signed)
+            adopting.adopt_by_paragraph(self.session, actor, self.row, signed)
             return
         self._reopen()
-        sentence = (
+        message = (
             f"registrerade att {format_citation(signed)} inte fastställer version {self.row.number}"
         )
-        log(self.session, actor, self.year, "not_adopted", sentence)
+        record_change(self.session, actor, self.year, "not_adopted", message)
 
     def on_returned(
         self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
@@ -160,9 +162,9 @@ class BudgetMatter(Matter):
             self._reopen()
         signed_text = "; ".join(f"att {text}" for text in signed.clauses)
         day = signed.meeting_on.isoformat()
-        sentence = f"tog emot {signed.paragraph_label}, {day}: {signed_text}"
+        message = f"tog emot {signed.paragraph_label}, {day}: {signed_text}"
         details = {"reference": signed.paragraph_label, "day": day, "said": signed_text}
-        log(self.session, actor, self.year, "put_off", sentence, **details)
+        record_change(self.session, actor, self.year, "put_off", message, **details)
 
     def _reopen(self) -> None:
         self.row.heard = {}
@@ -178,10 +180,10 @@ class BudgetMatter(Matter):
         clauses: Sequence[str],  # noqa: ARG002
         cause: str,
     ) -> None:
-        sentence = f"upphävde fastställandet av version {self.row.number}: {cause}"
-        adopting.revoke(self.session, actor, self.row, sentence)
+        message = f"upphävde fastställandet av version {self.row.number}: {cause}"
+        adopting.revoke_adoption(self.session, actor, self.row, message)
         if ruling.verdict is Verdict.ADOPT:
-            adopting.adopt(self.session, actor, self.row, signed)
+            adopting.adopt_by_paragraph(self.session, actor, self.row, signed)
 
     def list_printed_rulings(self) -> list[MatterRuling]:
         return [self.build_ruling(Verdict.ADOPT, {})]

@@ -6,12 +6,12 @@ from dataclasses import dataclass, field
 from app.finance.books.domain.lines import RESULTS, BookLine
 from app.finance.books.domain.outcome import BookOutcome, find_purpose
 from app.finance.budget.domain.plan import (
-    LUMP,
+    LUMP_SUM_LINE,
     BudgetItem,
     BudgetPlan,
     are_alike,
-    in_order,
     is_contribution,
+    sort_items,
 )
 from app.funding.ledger.domain import Entry, Stage
 from app.funding.ledger.domain.activities import UNALLOCATED, Activity, label_activities
@@ -47,7 +47,7 @@ def book_entries(books: BookOutcome) -> Iterator[Entry]:
         if post.line.section in RESULTS:
             purpose, line = post.purpose, post.line.key
             href = accounts_path(books.year, purpose) or f"/bokforing/{books.year}/rader/{line}"
-            text = f"Konto {post.called}"
+            text = f"Konto {post.full_label}"
             yield Entry(Stage.BOOKED, purpose, books.year, post.ore, text, href=href, line=line)
 
 
@@ -68,12 +68,12 @@ class LedgerRow:
     def is_unallocated(self) -> bool:
         return self.line.is_for_initiatives and self.item.activity is None
 
-    def of(self, *stages: Stage) -> list[Entry]:
+    def entries_at(self, *stages: Stage) -> list[Entry]:
         return [entry for entry in self.entries if entry.stage in stages]
 
     def sum(self, *stages: Stage) -> int | None:
         """Return the öre at some stages, or None when there are no entries."""
-        entries = self.of(*stages)
+        entries = self.entries_at(*stages)
         return sum(entry.ore for entry in entries) if entries else None
 
     @property
@@ -91,23 +91,27 @@ class LedgerRow:
 def group_rows(entries: Iterable[Entry], lines: Mapping[str, BookLine]) -> list[LedgerRow]:
     """Sort a year's entries into rows, in the order of print."""
     entries = list(entries)
-    is_lumped = any(entry.line == LUMP for entry in entries)  # then no source is split by member
+    is_lumped = any(
+        entry.line == LUMP_SUM_LINE for entry in entries
+    )  # then no source is split by member
     rows: dict[BudgetItem, LedgerRow] = {}
     for entry in entries:
         if entry.activity and entry.activity.is_named:
             item = BudgetItem.of(entry.activity)
         else:
-            item = BudgetItem(LUMP if is_lumped and is_contribution(entry.line) else entry.line)
+            item = BudgetItem(
+                LUMP_SUM_LINE if is_lumped and is_contribution(entry.line) else entry.line
+            )
         if item not in rows:
             rows[item] = LedgerRow(item, lines[item.line], item.label(lines))
         rows[item].entries.append(entry)
     labels = label_activities(item.activity for item in rows if item.activity)
     for item, row in rows.items():
         row.label = labels[item.activity] if item.activity else row.label
-    return [rows[item] for item in in_order(rows, lines)]
+    return [rows[item] for item in sort_items(rows, lines)]
 
 
-def names_initiatives(entries: Iterable[Entry]) -> bool:
+def is_booked_per_initiative(entries: Iterable[Entry]) -> bool:
     """Return whether the books separate initiatives; if not, a missing amount is not zero."""
     booked = {entry.activity for entry in entries if entry.stage is Stage.BOOKED}
     return UNALLOCATED not in booked or any(activity and activity.is_named for activity in booked)
@@ -118,11 +122,11 @@ def list_unbudgeted(rows: Iterable[LedgerRow]) -> list[Activity]:
     return [
         row.item.activity
         for row in rows
-        if row.item.activity and row.of(Stage.GRANTED, Stage.BOOKED) and row.budget is None
+        if row.item.activity and row.entries_at(Stage.GRANTED, Stage.BOOKED) and row.budget is None
     ]
 
 
-def find_doubles(rows: Sequence[LedgerRow]) -> list[tuple[LedgerRow, Activity]]:
+def find_possible_duplicates(rows: Sequence[LedgerRow]) -> list[tuple[LedgerRow, Activity]]:
     """Pair budgeted own projects with similarly named activities that have no budget row."""
     unbudgeted = list_unbudgeted(rows)
     return [
@@ -130,5 +134,6 @@ def find_doubles(rows: Sequence[LedgerRow]) -> list[tuple[LedgerRow, Activity]]:
         for row in rows
         if row.item.is_planned and row.budget is not None
         for other in unbudgeted
-        if are_alike(row.item.name, other.name) and (other.is_funded or not row.of(Stage.BOOKED))
+        if are_alike(row.item.name, other.name)
+        and (other.is_funded or not row.entries_at(Stage.BOOKED))
     ]

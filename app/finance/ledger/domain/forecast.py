@@ -6,33 +6,35 @@ from app.finance.budget.domain.plan import is_contribution
 from app.finance.ledger.domain import LedgerRow
 from app.funding.ledger.domain import Entry, Stage
 
-OVERLAP = "Bokfört utan insats, och antas gälla de insatser som saknar eget bokfört belopp"
+OVERLAP_TEXT = "Bokfört utan insats, och antas gälla de insatser som saknar eget bokfört belopp"
 
 
-def _expect(row: LedgerRow) -> tuple[int, str]:
+def _compute_expected(row: LedgerRow) -> tuple[int, str]:
     """Return a row's expected full-year öre, ignoring the books, and the reason."""
-    committed, by_owner = row.committed, row.of(Stage.OWNER_ESTIMATE)
-    if by_office := row.of(Stage.OFFICE_ESTIMATE):
-        return by_office[-1].ore, f"Kansliets bedömning {by_office[-1].day}: {by_office[-1].text}"
+    committed, owner_estimates = row.committed, row.entries_at(Stage.OWNER_ESTIMATE)
+    if office_estimates := row.entries_at(Stage.OFFICE_ESTIMATE):
+        return office_estimates[
+            -1
+        ].ore, f"Kansliets bedömning {office_estimates[-1].day}: {office_estimates[-1].text}"
     if committed is None:
         if row.is_unallocated:
             return 0, "Det som inte är fördelat räknas in först när det beviljas"
         return row.budget or 0, "Budgeten"
-    if by_owner and by_owner[-1].ore < committed:
-        return by_owner[-1].ore, f"Insatsägarens besked: {by_owner[-1].text}"
+    if owner_estimates and owner_estimates[-1].ore < committed:
+        return owner_estimates[-1].ore, f"Insatsägarens besked: {owner_estimates[-1].text}"
     if is_contribution(row.line.key):
         return committed, "Hela det beslutade bidraget"
-    return committed, "Det beviljade minus det återförda" if row.of(
+    return committed, "Det beviljade minus det återförda" if row.entries_at(
         Stage.RETURNED
     ) else "Hela det beviljade"
 
 
-def _forecast(row: LedgerRow, *, is_closed: bool) -> tuple[int, str]:
+def _compute_forecast(row: LedgerRow, *, is_closed: bool) -> tuple[int, str]:
     booked = row.sum(Stage.BOOKED)
     if is_closed:
         return booked or 0, "Det bokförda: hela året är inläst"
-    ore, reason = _expect(row)
-    if booked is not None and (booked > ore or not (ore or row.of(Stage.OFFICE_ESTIMATE))):
+    ore, reason = _compute_expected(row)
+    if booked is not None and (booked > ore or not (ore or row.entries_at(Stage.OFFICE_ESTIMATE))):
         return booked, "Det som redan är bokfört, eftersom det är mer än väntat"
     return ore, reason
 
@@ -45,7 +47,9 @@ def find_overlaps(
     Those initiatives count with ``amount_of`` on rows of their own, and it is the same money.
     """
     unbooked = sum(
-        amount_of(row) or 0 for row in rows if row.item.activity and not row.of(Stage.BOOKED)
+        amount_of(row) or 0
+        for row in rows
+        if row.item.activity and not row.entries_at(Stage.BOOKED)
     )
     for row in rows:
         if row.is_unallocated and (ore := min(unbooked, row.sum(Stage.BOOKED) or 0)) > 0:
@@ -60,6 +64,6 @@ def add_forecast(rows: Sequence[LedgerRow], year: int, *, is_closed: bool) -> No
         row.entries.append(Entry(Stage.FORECAST, row.purpose, year, ore, reason, line=row.line.key))
 
     for row in rows:
-        add(row, *_forecast(row, is_closed=is_closed))
+        add(row, *_compute_forecast(row, is_closed=is_closed))
     for row, ore in list(find_overlaps(rows, lambda row: row.sum(Stage.FORECAST))):
-        add(row, -ore, OVERLAP)
+        add(row, -ore, OVERLAP_TEXT)

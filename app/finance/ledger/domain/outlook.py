@@ -6,19 +6,19 @@ from datetime import date
 from enum import StrEnum
 from functools import cached_property
 
+from app.finance.books.domain.book_tables import kronor_cell
 from app.finance.books.domain.lines import RESULTS, BookLine, StatementSection
-from app.finance.books.domain.outcome import rounded
-from app.finance.books.domain.showing import printed
+from app.finance.books.domain.outcome import format_whole_kronor
 from app.finance.budget.domain import plan
 from app.finance.budget.domain.plan import BudgetPlan, Group
 from app.finance.ledger.domain import (
     LedgerRow,
-    find_doubles,
+    find_possible_duplicates,
     group_rows,
+    is_booked_per_initiative,
     list_unbudgeted,
-    names_initiatives,
 )
-from app.finance.ledger.domain.forecast import OVERLAP, add_forecast, find_overlaps
+from app.finance.ledger.domain.forecast import OVERLAP_TEXT, add_forecast, find_overlaps
 from app.funding.figures.domain.display import compute_percent
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
@@ -101,7 +101,7 @@ class Outlook:
 
     @property
     def doubles(self) -> list[tuple[LedgerRow, Activity]]:
-        return find_doubles(self.rows)
+        return find_possible_duplicates(self.rows)
 
     @property
     def labels(self) -> dict[Activity, str]:
@@ -112,13 +112,15 @@ class Outlook:
         """The initiatives whose payments from before an import or upgrade are not entered."""
         return [activity for activity in self.labels if activity.payments_missing]
 
-    def _print(self, shown: Sum, column: OutlookColumn, href: str) -> Cell:
-        activities = (row.item.activity for row, _ in shown.parts if column in shown.columns)
+    def _build_cell(self, table_row: Sum, column: OutlookColumn, href: str) -> Cell:
+        activities = (
+            row.item.activity for row, _ in table_row.parts if column in table_row.columns
+        )
         if column is OutlookColumn.PAID and any(
             activity and activity.payments_missing for activity in activities
         ):
             return Cell("Okänt")
-        return printed(self.cell(shown, column), href)
+        return kronor_cell(self.cell(table_row, column), href)
 
     def total(self, section: StatementSection, stage: Stage = Stage.FORECAST) -> int:
         """Return the total of an income statement section at a stage."""
@@ -132,7 +134,7 @@ class Outlook:
     def headings(self) -> dict[OutlookColumn, str]:
         """Return the columns that the table has this year."""
         headings = {column: measure.heading(self.year) for column, measure in _MEASURES.items()}
-        if not any(row.of(Stage.RETURNED) for row in self.rows):
+        if not any(row.entries_at(Stage.RETURNED) for row in self.rows):
             del headings[OutlookColumn.RETURNED]
         if self.plan and not self.plan.adopted:
             headings[OutlookColumn.BUDGET] = "Budgetförslag"
@@ -144,13 +146,14 @@ class Outlook:
         if self.plan is None:
             return {}
         has_receipts = any(
-            row.of(Stage.PAID) for row in self.rows if plan.is_contribution(row.line.key)
+            row.entries_at(Stage.PAID) for row in self.rows if plan.is_contribution(row.line.key)
         )
         terms = {
-            row.item.key: list(_remainder(row, has_receipts=has_receipts)) for row in self.rows
+            row.item.key: list(_iter_remainder_terms(row, has_receipts=has_receipts))
+            for row in self.rows
         }
         for row, ore in find_overlaps(self.rows, lambda row: row.committed):
-            terms[row.item.key].append((OVERLAP, ore))
+            terms[row.item.key].append((OVERLAP_TEXT, ore))
         return {
             key: [Entry(Stage.BUDGET, None, self.year, ore, text) for text, ore in row_terms]
             for key, row_terms in terms.items()
@@ -160,30 +163,32 @@ class Outlook:
         if column is OutlookColumn.LEFT:
             return self._remainders.get(row.item.key, [])
         if column is OutlookColumn.BUDGET:
-            return row.of(Stage.BUDGET, Stage.PROPOSED)
-        return row.of(_MEASURES[column].stage)
+            return row.entries_at(Stage.BUDGET, Stage.PROPOSED)
+        return row.entries_at(_MEASURES[column].stage)
 
-    def list_behind(self, shown: Sum, column: OutlookColumn) -> list[tuple[LedgerRow, Entry, int]]:
+    def list_behind(
+        self, table_row: Sum, column: OutlookColumn
+    ) -> list[tuple[LedgerRow, Entry, int]]:
         """Return the entries of one cell, each with the öre that it counts for."""
-        parts = shown.parts if column in shown.columns else ()
+        parts = table_row.parts if column in table_row.columns else ()
         return [
             (row, entry, sign * entry.ore)
             for row, sign in parts
             for entry in self._entries(row, column)
         ]
 
-    def cell(self, shown: Sum, column: OutlookColumn) -> int | None:
+    def cell(self, table_row: Sum, column: OutlookColumn) -> int | None:
         """Return the öre in a cell, or None if it has no entries."""
-        entries = self.list_behind(shown, column)
+        entries = self.list_behind(table_row, column)
         return sum(ore for *_, ore in entries) if entries else None
 
     @property
     def sums(self) -> list[Sum]:
         """Return the rows of the table, headings and sums among them."""
         sums: list[Sum] = []
-        for group, heading in plan.GROUP_WORDS.items():
+        for group, heading in plan.GROUP_LABELS.items():
             parts = [
-                (row, plan.shown_sign(row.line))
+                (row, plan.display_sign(row.line))
                 for row in self.rows
                 if plan.group_of(row.line) is group
             ]
@@ -206,16 +211,23 @@ class Outlook:
     @property
     def grounds(self) -> Table:
         """A table of every entry behind the factual columns, for checking the main table."""
-        computed = {OutlookColumn.FORECAST, OutlookColumn.LEFT}
-        facts = {column: text for column, text in self.headings.items() if column not in computed}
+        computed_columns = {OutlookColumn.FORECAST, OutlookColumn.LEFT}
+        fact_columns = {
+            column: text for column, text in self.headings.items() if column not in computed_columns
+        }
         rows = tuple(
             Row(
                 row.item.key,
                 row.label,
-                (Cell(heading), Cell(entry.text), Cell(str(entry.day or "")), printed(entry.ore)),
+                (
+                    Cell(heading),
+                    Cell(entry.text),
+                    Cell(str(entry.day or "")),
+                    kronor_cell(entry.ore),
+                ),
             )
             for row in self.rows
-            for column, heading in facts.items()
+            for column, heading in fact_columns.items()
             for entry in self._entries(row, column)
         )
         return Table("grounds", "Underlag", ("Post", "Kolumn", "Vad", "Datum", "Kronor"), rows)
@@ -225,36 +237,41 @@ class Outlook:
         headings = self.headings
         rows = tuple(
             Row(
-                shown.key,
-                shown.label,
+                table_row.key,
+                table_row.label,
                 ()
-                if shown.weight is RowWeight.HEADING
+                if table_row.weight is RowWeight.HEADING
                 else tuple(
-                    self._print(shown, column, href(shown.key, column)) for column in headings
+                    self._build_cell(table_row, column, href(table_row.key, column))
+                    for column in headings
                 ),
-                shown.weight,
+                table_row.weight,
             )
-            for shown in self.sums
+            for table_row in self.sums
         )
         columns = ("Post", *headings.values())
         return Table("economy", f"Ekonomi {self.year}, kronor", columns, rows, _REMARK)
 
 
-def _remainder(row: LedgerRow, *, has_receipts: bool) -> Iterator[tuple[str, int]]:
+def _iter_remainder_terms(row: LedgerRow, *, has_receipts: bool) -> Iterator[tuple[str, int]]:
     """Yield a row's budget, and the largest of its used amounts as a deduction.
 
     Granted, paid and booked are the same money, so only one is deducted.
     """
-    taken = {"bokfört": row.sum(Stage.BOOKED)}
+    usage = {"bokfört": row.sum(Stage.BOOKED)}
     if row.line.section.sign > 0:
-        granted = "beviljat som inte är återfört" if row.of(Stage.RETURNED) else "beviljat"
-        taken = {granted: row.committed} | taken
-    elif has_receipts and row.of(Stage.GRANTED):  # the books spread a contribution over the months
-        taken = {"inbetalt": row.sum(Stage.PAID)}
+        granted_label = (
+            "beviljat som inte är återfört" if row.entries_at(Stage.RETURNED) else "beviljat"
+        )
+        usage = {granted_label: row.committed} | usage
+    elif has_receipts and row.entries_at(
+        Stage.GRANTED
+    ):  # the books spread a contribution over the months
+        usage = {"inbetalt": row.sum(Stage.PAID)}
     yield "Budget", row.budget or 0
-    if known := {text: ore for text, ore in taken.items() if ore is not None}:
-        highest = max(known, key=known.__getitem__)
-        yield f"Minus {highest}", -known[highest]
+    if known_usage := {text: ore for text, ore in usage.items() if ore is not None}:
+        highest = max(known_usage, key=known_usage.__getitem__)
+        yield f"Minus {highest}", -known_usage[highest]
 
 
 def build_outlook(
@@ -266,36 +283,41 @@ def build_outlook(
 ) -> Outlook:
     """Return a year's ledger with its forecast added."""
     rows = group_rows((entry for entry in ledger.entries if entry.year == year), lines)
-    is_closed, is_split = booked_to == date(year, 12, 31), names_initiatives(ledger.entries)
+    is_closed, is_split = booked_to == date(year, 12, 31), is_booked_per_initiative(ledger.entries)
     # Whole books that name no initiative leave nothing to forecast for each of them.
-    known = [row for row in rows if is_split or not (is_closed and row.item.activity)]
-    add_forecast(known, year, is_closed=is_closed)
-    forecast = (entry for row in rows for entry in row.of(Stage.FORECAST))
-    complete = {Stage.BUDGET} if budget and budget.adopted else set()
+    forecast_rows = [row for row in rows if is_split or not (is_closed and row.item.activity)]
+    add_forecast(forecast_rows, year, is_closed=is_closed)
+    forecast = (entry for row in rows for entry in row.entries_at(Stage.FORECAST))
+    complete_stages = {Stage.BUDGET} if budget and budget.adopted else set()
     if booked_to and is_split:
-        complete.add(Stage.BOOKED)
-    whole = Ledger([*ledger.entries, *forecast], ledger.as_of, frozenset(complete))
-    return Outlook(year, whole, rows, booked_to, budget)
+        complete_stages.add(Stage.BOOKED)
+    full_ledger = Ledger([*ledger.entries, *forecast], ledger.as_of, frozenset(complete_stages))
+    return Outlook(year, full_ledger, rows, booked_to, budget)
 
 
-def hindsight(now: Outlook, then: Outlook) -> str:
+def describe_forecast_accuracy(final: Outlook, earlier: Outlook) -> str:
     """Describe how far an earlier cost forecast was from the booked outcome.
 
     Returns "" until the whole year is booked: payments through Klubba may be a small part.
     """
     expected, outcome = (
-        then.total(StatementSection.COST),
-        now.total(StatementSection.COST, Stage.BOOKED),
+        earlier.total(StatementSection.COST),
+        final.total(StatementSection.COST, Stage.BOOKED),
     )
-    if not (now.closed and then.ledger.as_of and expected and outcome):
+    if not (final.closed and earlier.ledger.as_of and expected and outcome):
         return ""
     error = abs(expected - outcome)
-    way = (
+    deviation = (
         f"{compute_percent(error, abs(outcome))}{NBSP}% för "
         f"{'hög' if expected > outcome else 'låg'}"
     )
-    verdict = f"Prognosen var {rounded(error)} eller {way}." if error else "Prognosen stämde."
+    verdict = (
+        f"Prognosen var {format_whole_kronor(error)} eller {deviation}."
+        if error
+        else "Prognosen stämde."
+    )
     return (
-        f"Räknat på det som var känt den {format_day(then.ledger.as_of)} blir prognosen för "
-        f"kostnaderna det året {rounded(expected)}. Bokfört blev {rounded(outcome)}. {verdict}"
+        f"Räknat på det som var känt den {format_day(earlier.ledger.as_of)} blir prognosen för "
+        f"kostnaderna det året {format_whole_kronor(expected)}. Bokfört blev "
+        f"{format_whole_kronor(outcome)}. {verdict}"
     )

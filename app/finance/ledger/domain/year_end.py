@@ -4,9 +4,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from app.finance.books.domain.outcome import BookOutcome, rounded
-from app.finance.books.domain.showing import printed
-from app.finance.ledger.domain import accounts_path, book_entries, names_initiatives
+from app.finance.books.domain.book_tables import kronor_cell
+from app.finance.books.domain.outcome import BookOutcome, format_whole_kronor
+from app.finance.ledger.domain import accounts_path, book_entries, is_booked_per_initiative
 from app.funding.figures.domain.exhibits import Cell, Row, RowWeight, Table
 from app.funding.ledger.domain import Entry, Ledger, Measure
 from app.funding.ledger.domain.activities import (
@@ -18,11 +18,11 @@ from app.funding.ledger.domain.activities import (
 from app.kernel.core.money import sum_by_key
 from app.kernel.text.swedish import format_day
 
-_A_KRONA = 100  # a smaller difference is rounding
+_TOLERANCE_ORE = 100  # a smaller difference is rounding
 _UNKNOWN = Cell("Okänt")
 
 
-def _cost_of_year(ledger: Ledger, year: int, activity: Activity) -> int | None:
+def _compute_year_cost(ledger: Ledger, year: int, activity: Activity) -> int | None:
     """Return what the association owes for a year, once accepted reports cover all of it.
 
     That is what was used, but never more than the grant that remains.
@@ -60,7 +60,7 @@ class Comparison:
         difference = (
             0 if self.expected is None or self.booked is None else self.booked - self.expected
         )
-        return difference if abs(difference) > _A_KRONA else 0
+        return difference if abs(difference) > _TOLERANCE_ORE else 0
 
     @property
     def verdict(self) -> Cell:
@@ -70,9 +70,10 @@ class Comparison:
             return Cell("Kan inte jämföras")
         if not self.difference:
             return Cell(f"Stämmer med {self.basis}", mark="done")
-        way = "mer" if self.difference > 0 else "mindre"
+        direction = "mer" if self.difference > 0 else "mindre"
         return Cell(
-            f"{rounded(abs(self.difference))} {way} bokfört än {self.basis}", mark="warning"
+            f"{format_whole_kronor(abs(self.difference))} {direction} bokfört än {self.basis}",
+            mark="warning",
         )
 
 
@@ -89,31 +90,36 @@ class Reconciliation:
         return label_activities(row.activity for row in self.comparisons)
 
     def table(self) -> Table | None:
-        year, till = self.books.year, "" if self.books.whole_year else f"?till={self.books.ends_on}"
+        year, query_string = (
+            self.books.year,
+            "" if self.books.whole_year else f"?till={self.books.ends_on}",
+        )
         labels = self.labels
         rows = [
             Row(
                 str(row.activity.initiative_id or row.activity.key),
                 labels[row.activity],
                 (
-                    printed(row.booked, path + till if path and row.booked else ""),
-                    printed(row.used),
-                    _UNKNOWN if row.activity.payments_missing else printed(row.paid),
+                    kronor_cell(row.booked, path + query_string if path and row.booked else ""),
+                    kronor_cell(row.used),
+                    _UNKNOWN if row.activity.payments_missing else kronor_cell(row.paid),
                     row.verdict,
                 ),
             )
             for row in self.comparisons
             for path in [accounts_path(year, row.activity)]
         ]
-        blank = (printed(None), printed(None))
+        blank_cells = (kronor_cell(None), kronor_cell(None))
         if rows and self.unallocated:
-            cells = (printed(self.unallocated), *blank, Cell(""))
+            cells = (kronor_cell(self.unallocated), *blank_cells, Cell(""))
             rows.append(Row(UNALLOCATED.key, UNALLOCATED.name, cells))
         costs = (post for post in self.books.posts if post.purpose == ADMINISTRATION)
-        objects = sum_by_key((post.object_name, post.ore) for post in costs if post.object_name)
+        ore_by_object = sum_by_key(
+            (post.object_name, post.ore) for post in costs if post.object_name
+        )
         rows += [
-            Row(name, name, (printed(ore), *blank, Cell("Räknas som administration")))
-            for name, ore in objects.items()
+            Row(name, name, (kronor_cell(ore), *blank_cells, Cell("Räknas som administration")))
+            for name, ore in ore_by_object.items()
         ]
         measures = (Measure.BOOKED, Measure.USED, Measure.PAID_FOR_YEAR)
         columns = (
@@ -142,22 +148,24 @@ def reconcile(books: BookOutcome, entries: Sequence[Entry]) -> Reconciliation:
     ledger = Ledger.on(
         [*entries, *book_entries(books)], None if books.whole_year else books.ends_on
     )
-    is_split = names_initiatives(ledger.entries)
+    is_split = is_booked_per_initiative(ledger.entries)
     comparisons = [
         Comparison(
             activity,
             ledger.total(Measure.BOOKED, year, activity) if is_split else None,
             ledger.amount(Measure.USED, year, activity),
             ledger.amount(Measure.PAID_FOR_YEAR, year, activity),
-            _cost_of_year(ledger, year, activity) if books.whole_year else None,
+            _compute_year_cost(ledger, year, activity) if books.whole_year else None,
         )
         for activity in ledger.list_activities(
             year, [Measure.BOOKED, Measure.USED, Measure.PAID_FOR_YEAR]
         )
         if activity.is_named
     ]
-    shown = [row for row in comparisons if row.booked or row.used or row.paid]
-    return Reconciliation(books, shown, ledger.total(Measure.BOOKED, year, UNALLOCATED))
+    nonzero_comparisons = [row for row in comparisons if row.booked or row.used or row.paid]
+    return Reconciliation(
+        books, nonzero_comparisons, ledger.total(Measure.BOOKED, year, UNALLOCATED)
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -179,13 +187,15 @@ class Accrual:
     @property
     def remark(self) -> str:
         if self.cost is None:
-            so_far = f" Rapporterat till och med {self.reported_to}." if self.reported_to else ""
-            return f"Godkänd rapport för hela året saknas.{so_far}"
+            reported_text = (
+                f" Rapporterat till och med {self.reported_to}." if self.reported_to else ""
+            )
+            return f"Godkänd rapport för hela året saknas.{reported_text}"
         if self.paid is None:
             return "Tidigare utbetalningar är inte registrerade."
         excess = (self.used or 0) - self.cost
         return (
-            f"{rounded(excess)} är förbrukat utöver det beviljade och ersätts inte."
+            f"{format_whole_kronor(excess)} är förbrukat utöver det beviljade och ersätts inte."
             if excess
             else ""
         )
@@ -193,41 +203,46 @@ class Accrual:
 
 def list_accruals(year: int, entries: Sequence[Entry]) -> Iterator[Accrual]:
     """Yield each initiative that has money for a year, or was paid in advance during it."""
-    now, at_year_end = Ledger.on(entries, None), Ledger.on(entries, date(year, 12, 31))
-    for activity in now.list_activities(year):
-        paid = at_year_end.by_year(Measure.PAID_FOR_YEAR, activity)
-        paid_ahead = sum(ore for paid_for, ore in paid.items() if paid_for > year)
-        used, has_grant = now.amount(Measure.USED, year, activity), now.committed(year, activity)
-        if activity.initiative_id and (has_grant or used or paid.get(year) or paid_ahead):
+    current_ledger, at_year_end = Ledger.on(entries, None), Ledger.on(entries, date(year, 12, 31))
+    for activity in current_ledger.list_activities(year):
+        paid_by_year = at_year_end.by_year(Measure.PAID_FOR_YEAR, activity)
+        paid_ahead = sum(ore for paid_for, ore in paid_by_year.items() if paid_for > year)
+        used, has_grant = (
+            current_ledger.amount(Measure.USED, year, activity),
+            current_ledger.committed(year, activity),
+        )
+        if activity.initiative_id and (has_grant or used or paid_by_year.get(year) or paid_ahead):
             yield Accrual(
                 activity,
                 used,
                 at_year_end.amount(Measure.PAID_FOR_YEAR, year, activity),
                 paid_ahead,
-                _cost_of_year(now, year, activity) if has_grant else 0,
-                now.reported_to(year, activity),
+                _compute_year_cost(current_ledger, year, activity) if has_grant else 0,
+                current_ledger.reported_to(year, activity),
             )
 
 
-def accruals_table(year: int, accruals: Sequence[Accrual]) -> Table:
+def build_accruals_table(year: int, accruals: Sequence[Accrual]) -> Table:
     """Build the table of accrued costs per initiative, for the bookkeeper."""
 
-    def split(accrual: Accrual) -> tuple[int | None, ...]:
+    def list_amounts(accrual: Accrual) -> tuple[int | None, ...]:
         accrued = accrual.accrued
         owed = (None, None) if accrued is None else (max(accrued, 0), max(-accrued, 0))
         return accrual.used, accrual.paid, *owed, accrual.paid_ahead
 
-    amounts = [split(accrual) for accrual in accruals]
+    amounts = [list_amounts(accrual) for accrual in accruals]
     rows = [
         Row(
             accrual.activity.key,
             accrual.activity.name,
-            (Cell(accrual.activity.case_number), *map(printed, ore), Cell(accrual.remark)),
+            (Cell(accrual.activity.case_number), *map(kronor_cell, ore), Cell(accrual.remark)),
         )
         for accrual, ore in zip(accruals, amounts, strict=True)
     ]
-    known = ([ore for ore in column if ore is not None] for column in zip(*amounts, strict=True))
-    totals = [printed(sum(column) if column else None) for column in known]
+    known_by_column = (
+        [ore for ore in column if ore is not None] for column in zip(*amounts, strict=True)
+    )
+    totals = [kronor_cell(sum(column) if column else None) for column in known_by_column]
     is_partial = any(accrual.accrued is None for accrual in accruals)
     remark = Cell("Summan är ofullständig." if is_partial else "")
     rows += [Row("total", "Summa", (Cell(""), *totals, remark), RowWeight.SUM)] if rows else []

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from datetime import date
 from enum import StrEnum
 
-from app.finance.books.domain.showing import printed
+from app.finance.books.domain.book_tables import kronor_cell
 from app.funding.figures.domain.exhibits import (
     Cell,
     Chapter,
@@ -46,11 +46,13 @@ HEADINGS = {
     "contributions": "Medlemmarnas bidrag",
     "planned": "Medel till insatser",
 }
-_OF_THE_BOOKS = ("operating", "income_statement", "balance_sheet", "notes", "costs", "initiatives")
-_WHOLE_YEAR = ("overview", "balance_requirement", "investments", "cash_flow")
+_BOOK_EXHIBITS = ("operating", "income_statement", "balance_sheet", "notes", "costs", "initiatives")
+_WHOLE_YEAR_EXHIBITS = ("overview", "balance_requirement", "investments", "cash_flow")
 EXHIBITS = {
-    PaperKind.ANNUAL: tuple(key for key in HEADINGS if key in {*_WHOLE_YEAR, *_OF_THE_BOOKS}),
-    PaperKind.INTERIM: _OF_THE_BOOKS,
+    PaperKind.ANNUAL: tuple(
+        key for key in HEADINGS if key in {*_WHOLE_YEAR_EXHIBITS, *_BOOK_EXHIBITS}
+    ),
+    PaperKind.INTERIM: _BOOK_EXHIBITS,
     PaperKind.PLAN: ("budget", "contributions", "planned"),
 }
 
@@ -104,7 +106,7 @@ class Statements:
     @property
     def disagrees(self) -> bool:
         """Whether any failed check is blocking."""
-        return any(one.stops for one in self.faults)
+        return any(check.stops for check in self.faults)
 
     @property
     def chapters(self) -> dict[str, Chapter]:
@@ -118,7 +120,7 @@ class Statements:
 
 
 IN_KRONOR = "Belopp i kronor"
-UNKNOWN = printed(None)
+UNKNOWN = kronor_cell(None)
 
 
 @dataclass(frozen=True, slots=True)
@@ -132,12 +134,12 @@ class Column:
     def cell(self, key: str) -> Cell:
         """Return the column's cell for a row key."""
         ore = self.ore.get(key)
-        return printed(ore, self.links.get(key, "") if ore else "")
+        return kronor_cell(ore, self.links.get(key, "") if ore else "")
 
     def less(self, other: "Column", heading: str) -> "Column":
         """Subtract another column, on the rows that both have."""
-        both = self.ore.keys() & other.ore.keys()
-        return Column(heading, {key: self.ore[key] - other.ore[key] for key in both})
+        shared_keys = self.ore.keys() & other.ore.keys()
+        return Column(heading, {key: self.ore[key] - other.ore[key] for key in shared_keys})
 
 
 @dataclass(frozen=True, slots=True)
@@ -150,17 +152,17 @@ class Item:
     rare: bool = False
 
 
-def heading(key: str, label: str) -> Item:
+def heading_item(key: str, label: str) -> Item:
     """Build a heading row without amounts."""
     return Item(key, label, RowWeight.HEADING)
 
 
-def total(key: str, label: str) -> Item:
+def total_item(key: str, label: str) -> Item:
     """Build a sum row."""
     return Item(key, label, RowWeight.SUM)
 
 
-def table(
+def build_amounts_table(
     key: str, caption: str, items: Iterable[Item], columns: Sequence[Column], remark: str = ""
 ) -> Table:
     """Build a table from rows and columns; sums are never added up from rounded cells."""
@@ -170,10 +172,10 @@ def table(
             item.label,
             ()
             if item.weight is RowWeight.HEADING
-            else tuple(one.cell(item.key) for one in columns),
+            else tuple(column.cell(item.key) for column in columns),
             item.weight,
         )
         for item in items
-        if not item.rare or any(one.ore.get(item.key) for one in columns)
+        if not item.rare or any(column.ore.get(item.key) for column in columns)
     )
-    return Table(key, caption, (IN_KRONOR, *(one.heading for one in columns)), rows, remark)
+    return Table(key, caption, (IN_KRONOR, *(column.heading for column in columns)), rows, remark)

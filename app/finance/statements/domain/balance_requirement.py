@@ -2,9 +2,9 @@
 
 from app.finance.books.domain import lines
 from app.finance.books.domain.outcome import BookOutcome
-from app.finance.statements.domain import HEADINGS, Item, table, total
+from app.finance.statements.domain import HEADINGS, Item, build_amounts_table, total_item
 from app.finance.statements.domain.accounts import Books
-from app.finance.statements.domain.movements import on_line, unrealised_result
+from app.finance.statements.domain.movements import line_amount, unrealised_result
 from app.funding.figures.domain.exhibits import Table
 
 KEY = "balance_requirement"
@@ -13,22 +13,24 @@ _ITEMS = (
     Item("realised", "Avgår realisationsvinster"),
     Item("unrealised", "Orealiserade vinster (−) och förluster i värdepapper"),
     Item("reversed", "Återföring av orealiserade vinster och förluster i värdepapper", rare=True),
-    total("total", "Balanskravsresultat"),
+    total_item("total", "Balanskravsresultat"),
 )
 
 
-def _amounts(booked: BookOutcome) -> dict[str, int]:
+def _compute_amounts(booked: BookOutcome) -> dict[str, int]:
     # A loss on a sale burdens the result, also when it is booked on the account for gains.
-    gains = (max(on_line(booked, key), 0) for key in (lines.SALE_GAINS, lines.FINANCIAL_SALE_GAINS))
+    gains = (
+        max(line_amount(booked, key), 0) for key in (lines.SALE_GAINS, lines.FINANCIAL_SALE_GAINS)
+    )
     ore = {
         "result": booked.result,
         "realised": -sum(gains),
         "unrealised": -unrealised_result(booked),
-        "reversed": -on_line(booked, lines.UNREALISED_REVERSED),
+        "reversed": -line_amount(booked, lines.UNREALISED_REVERSED),
     }
     return ore | {"total": sum(ore.values())}
 
 
 def build_table(books: Books) -> Table:
     """Build the balanskravsutredning table for this year and last."""
-    return table(KEY, HEADINGS[KEY], _ITEMS, books.columns(_amounts))
+    return build_amounts_table(KEY, HEADINGS[KEY], _ITEMS, books.columns(_compute_amounts))

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Mapping
 
-from app.finance.books.domain.outcome import rounded
+from app.finance.books.domain.outcome import format_whole_kronor
 from app.finance.statements.domain.checks import LAST_YEAR, Cells
 from app.finance.statements.domain.initiatives import Participation
 from app.finance.statements.domain.operations import DEVIATION
@@ -13,7 +13,7 @@ from app.funding.figures.domain.prose import ProseField
 from app.kernel.core.money import NBSP
 
 # Name, cell and description; each has a twin for last year. Costs are shown as positive.
-_BOOKED = (
+_BOOKED_FIELDS = (
     ("intakter", "income_statement.income", "Verksamhetens intäkter"),
     ("kostnader", "-income_statement.cost", "Verksamhetens kostnader"),
     ("resultat", "income_statement.result", "Resultatet"),
@@ -24,7 +24,7 @@ _BOOKED = (
     ("eget_kapital", "balance_sheet.equity", "Eget kapital"),
     ("likvida_medel", "balance_sheet.cash", "Kassa och bank"),
 )
-_EXPECTED = (
+_EXPECTED_FIELDS = (
     ("intakter", "income", 1, "intäkter"),
     ("kostnader", "cost", -1, "kostnader"),
     ("resultat", "result", 1, "resultat"),
@@ -32,7 +32,7 @@ _EXPECTED = (
     ("insatser", "initiatives", -1, "kostnader för insatser"),
     ("administration", "administration", -1, "administration och övrigt"),
 )
-_COUNTED = (
+_COUNT_FIELDS = (
     ("deltagare", "participants", "Antal deltagare"),
     ("deltagare.kvinnor", "women", "Antal kvinnor bland deltagarna"),
     ("deltagare.man", "men", "Antal män bland deltagarna"),
@@ -41,38 +41,40 @@ _COUNTED = (
     ("deltagare.arbete_studier", "to_work", "Antal som gick till arbete eller studier"),
     ("deltagare.bara_antal", "volume", "Deltagare som bara räknas som antal"),
 )
-_SHARES = (
+_SHARE_FIELDS = (
     ("andel.kvinnor", "women", "participants", "deltagare", "Andelen kvinnor"),
     ("andel.man", "men", "participants", "deltagare", "Andelen män"),
     ("andel.arbete_studier", "to_work", "ended", "avslutade", "Andelen till arbete eller studier"),
 )
 
 
-def _ore(cells: Cells, name: str, place: int | None) -> int | None:
-    spot = None if place is None else cells.at(name, place)
-    return None if spot is None or spot.value is None else spot.sign * spot.value
+def _get_signed_ore(cells: Cells, name: str, column_index: int | None) -> int | None:
+    cell = None if column_index is None else cells.at(name, column_index)
+    return None if cell is None or cell.value is None else cell.sign * cell.value
 
 
-def _money(ore: int | None) -> str | None:
-    return None if ore is None else rounded(ore)
+def _format_money(ore: int | None) -> str | None:
+    return None if ore is None else format_whole_kronor(ore)
 
 
-def _share(part: int | None, whole: int | None, of: str = "") -> str | None:
+def _format_share(part: int | None, whole: int | None, suffix: str = "") -> str | None:
     if part is None or not whole:
         return None
-    return f"{format_count(compute_percent(part, whole))}{NBSP}% {of}".strip()
+    return f"{format_count(compute_percent(part, whole))}{NBSP}% {suffix}".strip()
 
 
-def of_books(tables: Iterable[Table]) -> Iterator[ProseField]:
+def build_book_fields(tables: Iterable[Table]) -> Iterator[ProseField]:
     """Yield the prose fields for the booked amounts of the year and the year before."""
     cells = Cells(tables)
-    for name, cell, words in _BOOKED:
-        yield ProseField(name, words, _money(_ore(cells, cell, 0)))
+    for name, cell, description in _BOOKED_FIELDS:
+        yield ProseField(name, description, _format_money(_get_signed_ore(cells, cell, 0)))
         yield ProseField(
-            f"{name}.i_fjol", f"{words} året innan", _money(_ore(cells, cell, LAST_YEAR))
+            f"{name}.i_fjol",
+            f"{description} året innan",
+            _format_money(_get_signed_ore(cells, cell, LAST_YEAR)),
         )
     equity, assets, initiatives, cost = (
-        _ore(cells, name, 0)
+        _get_signed_ore(cells, name, 0)
         for name in (
             "balance_sheet.equity",
             "balance_sheet.assets",
@@ -80,41 +82,53 @@ def of_books(tables: Iterable[Table]) -> Iterator[ProseField]:
             "-income_statement.cost",
         )
     )
-    yield ProseField("soliditet", "Eget kapital i procent av tillgångarna", _share(equity, assets))
-    part = _share(initiatives, cost, "av verksamhetens kostnader")
-    yield ProseField("andel.insatser", "Insatsernas andel av kostnaderna", part)
+    yield ProseField(
+        "soliditet", "Eget kapital i procent av tillgångarna", _format_share(equity, assets)
+    )
+    share_text = _format_share(initiatives, cost, "av verksamhetens kostnader")
+    yield ProseField("andel.insatser", "Insatsernas andel av kostnaderna", share_text)
     rows = cells.tables["costs"].rows if "costs" in cells.tables else ()
-    paid = sum(row.key not in {"unnamed", "total"} and bool(row.cells[0].value) for row in rows)
-    words = "Antal insatser med utfall i tabellen Kostnad per insats"
-    yield ProseField("insatser.med_kostnad", words, format_count(paid) if paid else None)
+    initiative_count = sum(
+        row.key not in {"unnamed", "total"} and bool(row.cells[0].value) for row in rows
+    )
+    description = "Antal insatser med utfall i tabellen Kostnad per insats"
+    yield ProseField(
+        "insatser.med_kostnad",
+        description,
+        format_count(initiative_count) if initiative_count else None,
+    )
 
 
-def expected(word: str, ore: Mapping[str, int]) -> Iterator[ProseField]:
+def build_expected_fields(prefix: str, ore: Mapping[str, int]) -> Iterator[ProseField]:
     """Yield the fields of a budget or a forecast, from its rows in the driftredovisning."""
-    for name, row, sign, words in _EXPECTED:
-        value = _money(sign * ore[row]) if ore else None
-        yield ProseField(f"{word.lower()}.{name}", f"{word}: {words}", value)
+    for name, row, sign, description in _EXPECTED_FIELDS:
+        value = _format_money(sign * ore[row]) if ore else None
+        yield ProseField(f"{prefix.lower()}.{name}", f"{prefix}: {description}", value)
 
 
-def of_reports(found: Participation | None) -> Iterator[ProseField]:
+def build_participation_fields(participation: Participation | None) -> Iterator[ProseField]:
     """Yield the participant fields; a hidden small group has no value (rule SMALL)."""
-    whole = found.results.whole if found and found.results.lines else {}
-    for name, key, words in _COUNTED:
-        value = whole.get(key)
-        yield ProseField(name, words, None if value is None else format_count(value))
-    for name, key, among, of, words in _SHARES:
-        part, every = whole.get(key), whole.get(among)
+    totals = participation.results.whole if participation and participation.results.lines else {}
+    for name, key, description in _COUNT_FIELDS:
+        value = totals.get(key)
+        yield ProseField(name, description, None if value is None else format_count(value))
+    for name, key, group_key, suffix, description in _SHARE_FIELDS:
+        part, group_size = totals.get(key), totals.get(group_key)
         yield ProseField(
-            name, words, format_share(part, every, of) if part is not None and every else None
+            name,
+            description,
+            format_share(part, group_size, suffix) if part is not None and group_size else None,
         )
-    initiatives = found.initiatives if found else ()
-    count = format_count(len(initiatives) + len(found.outside)) if found else None
+    initiatives = participation.initiatives if participation else ()
+    count = format_count(len(initiatives) + len(participation.outside)) if participation else None
     yield ProseField("insatser", "Antal insatser med överenskommelse i Klubba under året", count)
-    goals = describe_goals_reached([goal for one in initiatives for goal in one.goals])
+    goals = describe_goals_reached(
+        [goal for initiative in initiatives for goal in initiative.goals]
+    )
     yield ProseField("insatser.mal", "Hur många av insatsernas mål som är uppnådda", goals or None)
 
 
-def of_whole_year(tables: Iterable[Table]) -> Iterator[ProseField]:
+def build_annual_report_fields(tables: Iterable[Table]) -> Iterator[ProseField]:
     """Yield the prose fields that only an årsredovisning has."""
     cells = Cells(tables)
     staff = cells.value("overview.staff")
@@ -122,16 +136,18 @@ def of_whole_year(tables: Iterable[Table]) -> Iterator[ProseField]:
     yield ProseField(
         "anstallda", "Antal anställda", None if staff is None else format_count(staff), source
     )
-    for suffix, words, place in (("", "", 0), (".i_fjol", " året innan", LAST_YEAR)):
-        ore = _ore(cells, "balance_requirement.total", place)
+    for suffix, label_suffix, column_index in (("", "", 0), (".i_fjol", " året innan", LAST_YEAR)):
+        ore = _get_signed_ore(cells, "balance_requirement.total", column_index)
         yield ProseField(
-            f"balanskravsresultat{suffix}", f"Balanskravsresultatet{words}", _money(ore)
+            f"balanskravsresultat{suffix}",
+            f"Balanskravsresultatet{label_suffix}",
+            _format_money(ore),
         )
-    deviation = _ore(cells, "operating.result", cells.column("operating", DEVIATION))
-    yield ProseField("avvikelse", "Resultatet minus det budgeterade", _money(deviation))
+    deviation = _get_signed_ore(cells, "operating.result", cells.column("operating", DEVIATION))
+    yield ProseField("avvikelse", "Resultatet minus det budgeterade", _format_money(deviation))
 
 
-def of_year(year: int) -> Iterator[ProseField]:
+def build_year_fields(year: int) -> Iterator[ProseField]:
     """Yield the fields for this, last and next year, so that texts can be reused."""
     yield ProseField("ar", "Året som dokumentet gäller", str(year))
     yield ProseField("ar.i_fjol", "Året innan", str(year - 1))

@@ -23,11 +23,11 @@ from app.funding.figures.domain.goals import (
 from app.funding.reports.domain.results import COLUMNS, NOT_PERSONS, Counted, ParticipantResults
 from app.kernel.text.swedish import format_day
 
-_RARE = {"others", "volume"}
+_OPTIONAL_COLUMNS = {"others", "volume"}
 
 
 @dataclass(frozen=True, slots=True)
-class Reported:
+class ReportedInitiative:
     """One initiative in a year; ``reporting`` says how far its figures go."""
 
     id: int
@@ -39,7 +39,7 @@ class Reported:
 
 
 @dataclass(frozen=True, slots=True)
-class Earlier:
+class PreviousParticipation:
     """Last year's participants, and the names also of the initiatives that ended then."""
 
     names: Mapping[int, str]
@@ -51,67 +51,87 @@ class Participation:
     """What the reports say of a year; ``summary`` is the table in words."""
 
     year: int
-    initiatives: Sequence[Reported]
+    initiatives: Sequence[ReportedInitiative]
     results: ParticipantResults
     summary: str
     outside: Sequence[str]  # the initiatives that reported the year outside Klubba
-    before: Earlier | None = None
+    before: PreviousParticipation | None = None
 
 
-def _participants(found: Participation) -> Table:
-    results = found.results
+def _build_participants_table(participation: Participation) -> Table:
+    results = participation.results
     lines = [*results.lines.values(), results.whole]
-    shown = [key for key in COLUMNS if key not in _RARE or any(one[key] != 0 for one in lines)]
+    column_keys = [
+        key
+        for key in COLUMNS
+        if key not in _OPTIONAL_COLUMNS or any(line[key] != 0 for line in lines)
+    ]
 
-    last = found.before.results if found.before else None
+    previous_results = participation.before.results if participation.before else None
 
-    def cells(line: Counted | None, before: Counted | None) -> tuple[Cell, ...]:
-        own = [build_count_cell(line[key]) if line else UNKNOWN for key in shown]
+    def build_cells(line: Counted | None, previous_line: Counted | None) -> tuple[Cell, ...]:
+        count_cells = [build_count_cell(line[key]) if line else UNKNOWN for key in column_keys]
         return (
-            (*own, build_count_cell(before["participants"]) if before else UNKNOWN)
-            if last
-            else (*own,)
+            (
+                *count_cells,
+                build_count_cell(previous_line["participants"]) if previous_line else UNKNOWN,
+            )
+            if previous_results
+            else (*count_cells,)
         )
 
-    names = found.before.names if found.before else {one.id: one.name for one in found.initiatives}
-    earlier = last.lines if last else {}
-    rows = [
-        Row(f"initiative-{key}", name, cells(results.lines.get(key), earlier.get(key)))
-        for key, name in names.items()
-        if key in results.lines or key in earlier
-    ]
-    hidden = any(line["participants"] is None for line in earlier.values())
-    why = results.hidden_note or (last.hidden_note if last and hidden else "")
-    remark = f"{NOT_PERSONS if rows[1:] else ''} {why}".strip()
-    rows.append(
-        Row("total", "Summa", cells(results.whole, last.whole if last else None), RowWeight.SUM)
+    names = (
+        participation.before.names
+        if participation.before
+        else {initiative.id: initiative.name for initiative in participation.initiatives}
     )
-    columns = ["Insats", *(COLUMNS[key] for key in shown)]
-    columns += [f"Deltagare {found.year - 1}"] if last else []
-    return Table("participants", f"Deltagare {found.year}", tuple(columns), tuple(rows), remark)
+    previous_lines = previous_results.lines if previous_results else {}
+    rows = [
+        Row(f"initiative-{key}", name, build_cells(results.lines.get(key), previous_lines.get(key)))
+        for key, name in names.items()
+        if key in results.lines or key in previous_lines
+    ]
+    has_hidden = any(line["participants"] is None for line in previous_lines.values())
+    hidden_note = results.hidden_note or (
+        previous_results.hidden_note if previous_results and has_hidden else ""
+    )
+    remark = f"{NOT_PERSONS if rows[1:] else ''} {hidden_note}".strip()
+    rows.append(
+        Row(
+            "total",
+            "Summa",
+            build_cells(results.whole, previous_results.whole if previous_results else None),
+            RowWeight.SUM,
+        )
+    )
+    columns = ["Insats", *(COLUMNS[key] for key in column_keys)]
+    columns += [f"Deltagare {participation.year - 1}"] if previous_results else []
+    return Table(
+        "participants", f"Deltagare {participation.year}", tuple(columns), tuple(rows), remark
+    )
 
 
-def _charts(results: ParticipantResults) -> Iterator[Chart]:
+def _build_charts(results: ParticipantResults) -> Iterator[Chart]:
     for caption, bars in results.charts.items():
-        key, word = ("reasons", "Orsak") if bars is results.reasons else ("referrers", "Remittent")
-        rows = tuple(Row(one.label, one.label, (build_count_cell(one.value),)) for one in bars)
-        table = Table(key, caption, (word, "Deltagare"), rows)
-        yield Chart(table, (0,), f"Staplar för antalet deltagare per {word.lower()}.")
+        key, label = ("reasons", "Orsak") if bars is results.reasons else ("referrers", "Remittent")
+        rows = tuple(Row(bar.label, bar.label, (build_count_cell(bar.value),)) for bar in bars)
+        table = Table(key, caption, (label, "Deltagare"), rows)
+        yield Chart(table, (0,), f"Staplar för antalet deltagare per {label.lower()}.")
 
 
-def _result(goal: JudgedGoal, least: int, *, telling: bool) -> str:
+def _format_goal_result(goal: JudgedGoal, min_group_size: int, *, has_hidden_group: bool) -> str:
     """Format a goal's result as numbers only, hiding what reveals a small group (rule SMALL).
 
     The annex may be published, so it never holds an owner's own words.
     """
     if goal.value is None:
         return "–"
-    reveals = (
-        reveals_persons(goal.value, goal.whole, least)
+    is_revealing = (
+        reveals_persons(goal.value, goal.whole, min_group_size)
         if goal.whole
-        else is_small(goal.value, least)
+        else is_small(goal.value, min_group_size)
     )
-    if telling or reveals:
+    if has_hidden_group or is_revealing:
         return HIDDEN
     if goal.measure:
         return goal.result
@@ -122,53 +142,69 @@ def _result(goal: JudgedGoal, least: int, *, telling: bool) -> str:
     )
 
 
-def _goals(one: Reported, results: ParticipantResults) -> Table:
-    telling = None in results.lines.get(one.id, {}).values()
+def _build_goals_table(initiative: ReportedInitiative, results: ParticipantResults) -> Table:
+    has_hidden_group = None in results.lines.get(initiative.id, {}).values()
     rows = tuple(
         Row(
-            f"goal-{place}",
+            f"goal-{position}",
             goal.text,
             (
                 Cell(": ".join(filter(None, (goal.indicator, goal.target)))),
-                Cell(_result(goal, results.least, telling=telling)),
+                Cell(_format_goal_result(goal, results.least, has_hidden_group=has_hidden_group)),
                 Cell(VERDICT_WORDS[goal.verdict], mark=VERDICT_MARKS[goal.verdict])
                 if goal.verdict
                 else Cell(""),
             ),
         )
-        for place, goal in enumerate(one.goals, 1)
+        for position, goal in enumerate(initiative.goals, 1)
     )
     columns = ("Mål", "Målvärde", "Resultat", "Bedömning")
-    remark = f"{describe_goals_reached(one.goals)}. {one.reporting}"
+    remark = f"{describe_goals_reached(initiative.goals)}. {initiative.reporting}"
     if any(row.cells[1].text == HIDDEN for row in rows):
         remark += " Ett dolt resultat skulle röja en liten grupp."
-    return Table(f"goals-{one.id}", f"Mål för {one.name}", columns, rows, remark)
+    return Table(f"goals-{initiative.id}", f"Mål för {initiative.name}", columns, rows, remark)
 
 
-def annex(found: Participation) -> tuple[Exhibit, ...]:
+def build_annex(participation: Participation) -> tuple[Exhibit, ...]:
     """Build the initiatives annex: summary, participants, charts and goal tables."""
-    silent: Mapping[str, Sequence[str]] = {
-        "Utan rapport för året": [one.name for one in found.initiatives if not one.has_reported],
-        "Rapporterat utanför Klubba": found.outside,
+    missing_by_reason: Mapping[str, Sequence[str]] = {
+        "Utan rapport för året": [
+            initiative.name
+            for initiative in participation.initiatives
+            if not initiative.has_reported
+        ],
+        "Rapporterat utanför Klubba": participation.outside,
     }
-    words = [found.summary, *(f"{why}: {', '.join(who)}." for why, who in silent.items() if who)]
-    counted: tuple[Exhibit, ...] = (
-        (_participants(found), *_charts(found.results)) if found.results.lines else ()
+    sentences = [
+        participation.summary,
+        *(f"{reason}: {', '.join(names)}." for reason, names in missing_by_reason.items() if names),
+    ]
+    participant_exhibits: tuple[Exhibit, ...] = (
+        (_build_participants_table(participation), *_build_charts(participation.results))
+        if participation.results.lines
+        else ()
     )
-    goals = (_goals(one, found.results) for one in found.initiatives if one.goals)
-    text = " ".join(filter(None, words))
-    return (*filter(None, [text]), *counted, *goals)
+    goals = (
+        _build_goals_table(initiative, participation.results)
+        for initiative in participation.initiatives
+        if initiative.goals
+    )
+    text = " ".join(filter(None, sentences))
+    return (*filter(None, [text]), *participant_exhibits, *goals)
 
 
-def unsettled(found: Participation, until: date) -> Iterator[MissingInput]:
+def list_incomplete_reports(participation: Participation, until: date) -> Iterator[MissingInput]:
     """Yield the initiatives whose accepted reports do not reach the end of a document's period."""
-    what = (
-        f"hela {found.year}" if is_year_end(until) else f"hela tiden till den {format_day(until)}"
+    period_text = (
+        f"hela {participation.year}"
+        if is_year_end(until)
+        else f"hela tiden till den {format_day(until)}"
     )
-    for one in found.initiatives:
-        if one.settled_to < until:
+    for initiative in participation.initiatives:
+        if initiative.settled_to < until:
             text = (
-                f"{one.name} saknar godkänd rapport för {what}, så deltagare och mål är "
-                f"ofullständiga. {one.reporting}"
+                f"{initiative.name} saknar godkänd rapport för {period_text}, så deltagare "
+                "och mål är "
+                f"ofullständiga. {initiative.reporting}"
             )
-            yield MissingInput(text, f"/insatser/{one.id}", stops=False)
+            yield MissingInput(text, f"/insatser/{initiative.id}", stops=False)

@@ -7,29 +7,31 @@ from app.finance.books.domain.lines import StatementSection
 from app.finance.books.domain.outcome import BookOutcome
 
 
-def on_line(booked: BookOutcome, key: str) -> int:
+def line_amount(booked: BookOutcome, key: str) -> int:
     """Return the öre on a line, with the sign of the notes."""
     return booked.lines.get(key, 0)
 
 
 def unrealised_result(booked: BookOutcome) -> int:
     """Return the year's unrealised gains less its unrealised losses, without reversals."""
-    return on_line(booked, lines.UNREALISED_GAINS) - on_line(booked, lines.UNREALISED_LOSSES)
+    return line_amount(booked, lines.UNREALISED_GAINS) - line_amount(
+        booked, lines.UNREALISED_LOSSES
+    )
 
 
 def revaluation(booked: BookOutcome) -> int:
     """Return how much the booked value of securities has changed without any payment."""
-    return unrealised_result(booked) + on_line(booked, lines.UNREALISED_REVERSED)
+    return unrealised_result(booked) + line_amount(booked, lines.UNREALISED_REVERSED)
 
 
-def equipment(booked: BookOutcome) -> int:
+def equipment_value(booked: BookOutcome) -> int:
     """Return the booked value of the fixed assets that are not financial."""
-    return booked.total(StatementSection.FIXED_ASSETS) - on_line(booked, lines.FINANCIAL_ASSETS)
+    return booked.total(StatementSection.FIXED_ASSETS) - line_amount(booked, lines.FINANCIAL_ASSETS)
 
 
-def securities(booked: BookOutcome) -> int:
+def securities_value(booked: BookOutcome) -> int:
     """Return the booked value of short-term placements and financial fixed assets."""
-    return booked.total(StatementSection.PLACEMENTS) + on_line(booked, lines.FINANCIAL_ASSETS)
+    return booked.total(StatementSection.PLACEMENTS) + line_amount(booked, lines.FINANCIAL_ASSETS)
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,13 +52,13 @@ class Movements:
             "depreciation": self.closing.total(StatementSection.DEPRECIATION),
             "provisions": self.growth(StatementSection.PROVISIONS),
             "revaluation": -revaluation(self.closing),
-            "sales": -self._equipment_sales - on_line(self.closing, lines.FINANCIAL_SALE_GAINS),
+            "sales": -self._equipment_sales - line_amount(self.closing, lines.FINANCIAL_SALE_GAINS),
         }
 
     @property
     def invested(self) -> int:
         """Return equipment bought, less the booked value of what was sold or scrapped."""
-        growth = equipment(self.closing) - equipment(self.opening)
+        growth = equipment_value(self.closing) - equipment_value(self.opening)
         return growth + self.closing.total(StatementSection.DEPRECIATION)
 
     @property
@@ -67,10 +69,12 @@ class Movements:
     @property
     def securities_flow(self) -> int:
         """Return the cash from selling securities, less that for buying them."""
-        growth = securities(self.closing) - securities(self.opening)
-        gains = on_line(self.closing, lines.FINANCIAL_SALE_GAINS)
+        growth = securities_value(self.closing) - securities_value(self.opening)
+        gains = line_amount(self.closing, lines.FINANCIAL_SALE_GAINS)
         return revaluation(self.closing) + gains - growth
 
     @property
     def _equipment_sales(self) -> int:
-        return on_line(self.closing, lines.SALE_GAINS) - on_line(self.closing, lines.SALE_LOSSES)
+        return line_amount(self.closing, lines.SALE_GAINS) - line_amount(
+            self.closing, lines.SALE_LOSSES
+        )

@@ -8,12 +8,12 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from app.finance.books.domain import lines
-from app.finance.books.domain.lines import SECTION_WORDS, StatementSection
+from app.finance.books.domain.lines import SECTION_LABELS, StatementSection
 from app.finance.books.domain.outcome import BookOutcome
-from app.finance.budget.domain.plan import LUMP, is_contribution
-from app.finance.statements.domain import Item, table, total
-from app.finance.statements.domain.accounts import DIRECT, Books, result_word
-from app.finance.statements.domain.movements import Movements, on_line, revaluation
+from app.finance.budget.domain.plan import LUMP_SUM_LINE, is_contribution
+from app.finance.statements.domain import Item, build_amounts_table, total_item
+from app.finance.statements.domain.accounts import DIRECT_EQUITY_ITEM, Books, result_label
+from app.finance.statements.domain.movements import Movements, line_amount, revaluation
 from app.funding.figures.domain.exhibits import Table
 
 _MAIN_KEYS = {section: f"note_{number}" for number, section in enumerate(lines.MAIN_SECTIONS, 1)}
@@ -45,7 +45,7 @@ _REFERENCES = {
 
 def build_notes(books: Books) -> tuple[Table, ...]:
     """Return the notes, numbered in the order in which the statements refer to them."""
-    notes = [*_unnumbered_notes(books)]
+    notes = [*_build_unnumbered_notes(books)]
     if len(notes) == len(_MAIN_KEYS):  # alone, they keep the numbers that they have always had
         notes.sort(key=lambda note: note.key)
     return tuple(
@@ -66,94 +66,107 @@ def add_references(statement: Table, notes: Sequence[Table]) -> Table:
     return replace(statement, rows=rows)
 
 
-def _unnumbered_notes(books: Books) -> Iterator[Table]:
+def _build_unnumbered_notes(books: Books) -> Iterator[Table]:
     is_annual = books.now.whole_year
     for section in StatementSection:
         if section in _MAIN_KEYS or (section not in _WITHOUT_NOTE and books.has_amounts(section)):
-            yield _BUILDERS.get(section, _note_by_line)(books, section)
+            yield _BUILDERS.get(section, _build_note_by_line)(books, section)
         if section is StatementSection.COST and is_annual:
-            yield from _if_amounts(_audit_note(books))
+            yield from _skip_if_empty(_build_audit_note(books))
     if is_annual:
-        yield from _if_amounts(_non_cash_note(books))
+        yield from _skip_if_empty(_non_cash_note(books))
 
 
-def _if_amounts(note: Table) -> Iterator[Table]:
+def _skip_if_empty(note: Table) -> Iterator[Table]:
     if any(cell.value for row in note.rows for cell in row.cells):
         yield note
 
 
-def _note_by_line(books: Books, section: StatementSection) -> Table:
-    own = [line for line in books.lines.values() if line.section is section]
+def _build_note_by_line(books: Books, section: StatementSection) -> Table:
+    section_lines = [line for line in books.lines.values() if line.section is section]
 
     def amounts(booked: BookOutcome) -> dict[str, int]:
         ore = booked.lines
         # Contributions that are booked together do not say that a member has paid nothing.
-        known = (
+        known_lines = (
             line
-            for line in own
-            if line.key in ore or not (ore.get(LUMP) and is_contribution(line.key))
+            for line in section_lines
+            if line.key in ore or not (ore.get(LUMP_SUM_LINE) and is_contribution(line.key))
         )
-        return {line.key: ore.get(line.key, 0) for line in known} | {"total": booked.total(section)}
+        return {line.key: ore.get(line.key, 0) for line in known_lines} | {
+            "total": booked.total(section)
+        }
 
-    items = [Item(line.key, _LINE_LABELS.get(line.key, line.name), rare=True) for line in own]
-    behind = {"total": section.value}
-    behind |= {section.value: lines.line_address(section)} if section in books.lines else {}
+    items = [
+        Item(line.key, _LINE_LABELS.get(line.key, line.name), rare=True) for line in section_lines
+    ]
+    link_keys = {"total": section.value}
+    link_keys |= {section.value: lines.line_url_slug(section)} if section in books.lines else {}
     columns = books.columns(
-        amounts, behind, on_day=section.is_balance, periods=not section.is_balance
+        amounts, link_keys, on_day=section.is_balance, periods=not section.is_balance
     )
-    return table(note_key(section), SECTION_WORDS[section], [*items, _SUM], columns)
+    return build_amounts_table(note_key(section), SECTION_LABELS[section], [*items, _SUM], columns)
 
 
-def _audit_note(books: Books) -> Table:
+def _build_audit_note(books: Books) -> Table:
     def amounts(booked: BookOutcome) -> dict[str, int]:
-        ore = {key: on_line(booked, key) for key in (lines.FINANCIAL_AUDIT, lines.AUDIT)}
-        whole = {"total": sum(ore.values())}
-        return ore | whole if ore[lines.FINANCIAL_AUDIT] or not whole["total"] else whole
+        ore = {key: line_amount(booked, key) for key in (lines.FINANCIAL_AUDIT, lines.AUDIT)}
+        total_only = {"total": sum(ore.values())}
+        return (
+            ore | total_only
+            if ore[lines.FINANCIAL_AUDIT] or not total_only["total"]
+            else total_only
+        )
 
     columns = books.columns(amounts)
-    unsplit = [column.heading for column in columns if column.ore.keys() == {"total"}]
+    unsplit_headings = [column.heading for column in columns if column.ore.keys() == {"total"}]
     items = (
         Item(lines.FINANCIAL_AUDIT, "Räkenskapsrevision", rare=True),
         Item(lines.AUDIT, "Övrig revision", rare=True),
-        total("total", "Sammanlagd kostnad för revision"),
+        total_item("total", "Sammanlagd kostnad för revision"),
     )
     remark = (
-        f"För {' och '.join(unsplit)} är räkenskapsrevisionen inte bokförd för sig. "
+        f"För {' och '.join(unsplit_headings)} är räkenskapsrevisionen inte bokförd för sig. "
         "Den ingår i den sammanlagda kostnaden."
     )
-    return table(_AUDIT, "Kostnad för räkenskapsrevision", items, columns, remark * bool(unsplit))
+    return build_amounts_table(
+        _AUDIT, "Kostnad för räkenskapsrevision", items, columns, remark * bool(unsplit_headings)
+    )
 
 
-def _equity_note(books: Books, section: StatementSection) -> Table:
+def _build_equity_note(books: Books, section: StatementSection) -> Table:
     def amounts(booked: BookOutcome) -> dict[str, int]:
-        brought, opening = booked.equity - booked.result, books.opening(booked)
-        began = opening.equity if opening else brought
-        ore = {"opening": began, "direct": brought - began}
+        brought_forward, opening = booked.equity - booked.result, books.opening(booked)
+        opening_equity = opening.equity if opening else brought_forward
+        ore = {"opening": opening_equity, "direct": brought_forward - opening_equity}
         return ore | {"result": booked.result, "total": booked.equity}
 
     items = (
         Item("opening", "Eget kapital vid årets början"),
-        DIRECT,
-        Item("result", result_word(books.now)),
-        total("total", "Summa eget kapital"),
+        DIRECT_EQUITY_ITEM,
+        Item("result", result_label(books.now)),
+        total_item("total", "Summa eget kapital"),
     )
     columns = books.columns(amounts, {"total": section}, on_day=True)
-    return table(note_key(section), SECTION_WORDS[section], items, columns)
+    return build_amounts_table(note_key(section), SECTION_LABELS[section], items, columns)
 
 
 def _fixed_asset_amounts(booked: BookOutcome, opening: BookOutcome | None) -> dict[str, int]:
     keys = (lines.ACQUISITION, lines.ACCUMULATED, lines.FINANCIAL_ASSETS)
-    ore = {key: on_line(booked, key) for key in keys}
-    ore["unsplit"] = on_line(booked, StatementSection.FIXED_ASSETS)
+    ore = {key: line_amount(booked, key) for key in keys}
+    ore["unsplit"] = line_amount(booked, StatementSection.FIXED_ASSETS)
     ore["total"] = booked.total(StatementSection.FIXED_ASSETS)
     depreciation = booked.total(StatementSection.DEPRECIATION)
     balances = [booked, *filter(None, [opening])]
-    if depreciation and not any(on_line(balance, lines.ACCUMULATED) for balance in balances):
+    if depreciation and not any(line_amount(balance, lines.ACCUMULATED) for balance in balances):
         # It is written off the asset's own account, which then holds no acquisition value.
         return ore | {lines.ACQUISITION: 0, "unsplit": ore["unsplit"] + ore[lines.ACQUISITION]}
-    if opening is None or ore["unsplit"] or on_line(opening, StatementSection.FIXED_ASSETS):
+    if opening is None or ore["unsplit"] or line_amount(opening, StatementSection.FIXED_ASSETS):
         return ore
-    cost, written_off = on_line(opening, lines.ACQUISITION), on_line(opening, lines.ACCUMULATED)
+    cost, written_off = (
+        line_amount(opening, lines.ACQUISITION),
+        line_amount(opening, lines.ACCUMULATED),
+    )
     return ore | {
         "acquisition_opening": cost,
         "purchases": ore[lines.ACQUISITION] - cost,
@@ -163,7 +176,7 @@ def _fixed_asset_amounts(booked: BookOutcome, opening: BookOutcome | None) -> di
     }
 
 
-def _fixed_assets_note(books: Books, section: StatementSection) -> Table:
+def _build_fixed_assets_note(books: Books, section: StatementSection) -> Table:
     columns = books.columns(
         lambda booked: _fixed_asset_amounts(booked, books.opening(booked)),
         {"total": section},
@@ -172,45 +185,45 @@ def _fixed_assets_note(books: Books, section: StatementSection) -> Table:
     movement = (
         Item("acquisition_opening", "Ingående anskaffningsvärde"),
         Item("purchases", "Inköp minus försäljningar och utrangeringar"),
-        total(lines.ACQUISITION, "Utgående anskaffningsvärde"),
+        total_item(lines.ACQUISITION, "Utgående anskaffningsvärde"),
         Item("accumulated_opening", "Ingående ackumulerade avskrivningar"),
         Item("depreciation", "Årets av- och nedskrivningar"),
         Item("disposals", "Återfört vid försäljningar och utrangeringar", rare=True),
-        total(lines.ACCUMULATED, "Utgående ackumulerade avskrivningar"),
+        total_item(lines.ACCUMULATED, "Utgående ackumulerade avskrivningar"),
     )
     is_split = any(column.ore.get(item.key) for column in columns for item in movement)
     items = (
         *(movement if is_split else ()),
         Item("unsplit", "Ej uppdelat på anskaffningsvärde och avskrivningar", rare=True),
         Item(lines.FINANCIAL_ASSETS, books.lines[lines.FINANCIAL_ASSETS].name, rare=True),
-        total("total", "Redovisat värde"),
+        total_item("total", "Redovisat värde"),
     )
-    return table(note_key(section), SECTION_WORDS[section], items, columns)
+    return build_amounts_table(note_key(section), SECTION_LABELS[section], items, columns)
 
 
-def _change(movements: Movements, section: StatementSection) -> dict[str, int]:
+def _compute_section_change(movements: Movements, section: StatementSection) -> dict[str, int]:
     """Compute a section's change, split into purchases and revaluation for placements.
 
     The lines for unrealised results do not tell placements from financial fixed assets.
     """
     growth, revalued = movements.growth(section), revaluation(movements.closing)
     balances = (movements.opening, movements.closing)
-    has_long_term = any(on_line(balance, lines.FINANCIAL_ASSETS) for balance in balances)
+    has_long_term = any(line_amount(balance, lines.FINANCIAL_ASSETS) for balance in balances)
     if section is not StatementSection.PLACEMENTS or (revalued and has_long_term):
         return {"change": growth, "purchases": 0, "revaluation": 0}
     return {"change": 0, "purchases": growth - revalued, "revaluation": revalued}
 
 
-def _movement_note(books: Books, section: StatementSection) -> Table:
+def _build_movement_note(books: Books, section: StatementSection) -> Table:
     """Build a note showing a balance from opening to closing, and its named lines."""
-    named = [
+    named_lines = [
         line for line in books.lines.values() if line.section is section and line.key != section
     ]
 
     def amounts(booked: BookOutcome) -> dict[str, int]:
-        ore = {line.key: on_line(booked, line.key) for line in named}
+        ore = {line.key: line_amount(booked, line.key) for line in named_lines}
         if opening := books.opening(booked):
-            ore |= _change(Movements(booked, opening), section)
+            ore |= _compute_section_change(Movements(booked, opening), section)
             ore["opening"] = opening.total(section)
         return ore | {"total": booked.total(section)}
 
@@ -219,14 +232,17 @@ def _movement_note(books: Books, section: StatementSection) -> Table:
         Item("change", "Förändring under året", rare=section is StatementSection.PLACEMENTS),
         Item("purchases", "Köp minus försäljningar", rare=True),
         Item("revaluation", "Orealiserad värdeförändring", rare=True),
-        total("total", f"Summa {SECTION_WORDS[section].lower()}"),
-        *(Item(line.key, f"varav {_in_sentence(line)}", rare=True) for line in named),
+        total_item("total", f"Summa {SECTION_LABELS[section].lower()}"),
+        *(
+            Item(line.key, f"varav {_name_for_mid_sentence(line)}", rare=True)
+            for line in named_lines
+        ),
     )
     columns = books.columns(amounts, {"total": section}, on_day=True)
-    return table(note_key(section), SECTION_WORDS[section], items, columns)
+    return build_amounts_table(note_key(section), SECTION_LABELS[section], items, columns)
 
 
-def _in_sentence(line: lines.BookLine) -> str:
+def _name_for_mid_sentence(line: lines.BookLine) -> str:
     """Return a line's name for the middle of a label; an own one may begin with a proper name."""
     return line.name.lower() if line.key in lines.DETAIL_KEYS else line.name
 
@@ -245,15 +261,15 @@ def _non_cash_note(books: Books) -> Table:
         _SUM,
     )
     columns = books.columns(amounts)
-    return table(_NON_CASH, "Ej likviditetspåverkande poster", items, columns)
+    return build_amounts_table(_NON_CASH, "Ej likviditetspåverkande poster", items, columns)
 
 
-_SUM = total("total", "Summa")
+_SUM = total_item("total", "Summa")
 _WITHOUT_NOTE = {StatementSection.CLOSING, StatementSection.CASH}
 _BUILDERS = {
-    StatementSection.FIXED_ASSETS: _fixed_assets_note,
-    StatementSection.PLACEMENTS: _movement_note,
-    StatementSection.EQUITY: _equity_note,
-    StatementSection.PROVISIONS: _movement_note,
-    StatementSection.LONG_DEBT: _movement_note,
+    StatementSection.FIXED_ASSETS: _build_fixed_assets_note,
+    StatementSection.PLACEMENTS: _build_movement_note,
+    StatementSection.EQUITY: _build_equity_note,
+    StatementSection.PROVISIONS: _build_movement_note,
+    StatementSection.LONG_DEBT: _build_movement_note,
 }

@@ -7,7 +7,9 @@ from app.funding.figures.domain.display import format_count
 from app.funding.figures.domain.exhibits import Cell, Chart, RowWeight, Table, Unit
 
 ORE_PER_THOUSAND = 100_000
-ROUNDED = "Beloppen är avrundade till tusental kronor, så en summa kan skilja sig från sina delar."
+ROUNDING_NOTE = (
+    "Beloppen är avrundade till tusental kronor, så en summa kan skilja sig från sina delar."
+)
 _IN_THOUSANDS = "Belopp i tkr"
 _CAPTION_UNIT = ", kronor"
 
@@ -19,11 +21,13 @@ def whole_thousands(ore: int) -> int:
 
 def convert_statements(statements: Statements) -> Statements:
     """Convert every money table and chart to tkr; prose keeps its kronor."""
-    exhibits = {key: tuple(map(convert, parts)) for key, parts in statements.exhibits.items()}
+    exhibits = {
+        key: tuple(map(convert_exhibit, parts)) for key, parts in statements.exhibits.items()
+    }
     return replace(statements, exhibits=exhibits)
 
 
-def convert(exhibit: Exhibit) -> Exhibit:
+def convert_exhibit(exhibit: Exhibit) -> Exhibit:
     """Return an exhibit in tkr; one without money stays as it is."""
     if isinstance(exhibit, Chart):
         return replace(exhibit, table=convert_table(exhibit.table))
@@ -34,9 +38,9 @@ def convert_table(table: Table) -> Table:
     if table.columns[0] != IN_KRONOR and not _list_ore(table):
         return table
     rows = tuple(replace(row, cells=tuple(map(_convert_cell, row.cells))) for row in table.rows)
-    remark = table.remark.removesuffix(checks.ROUNDED).strip()
+    remark = table.remark.removesuffix(checks.ROUNDING_NOTE).strip()
     if _may_not_add_up(table):
-        remark = f"{remark} {ROUNDED}".strip()
+        remark = f"{remark} {ROUNDING_NOTE}".strip()
     converted = replace(table, rows=rows, remark=remark)
     if table.columns[0] == IN_KRONOR:
         return replace(converted, columns=(_IN_THOUSANDS, *table.columns[1:]))
@@ -55,7 +59,7 @@ def _list_ore(table: Table) -> list[int]:
 
 
 def _may_not_add_up(table: Table) -> bool:
-    if checks.knows_sums(table):
+    if checks.has_known_sums(table):
         return checks.differs_when_rounded(table, whole_thousands)
     has_sum = any(row.weight is RowWeight.SUM for row in table.rows)
     return has_sum and any(ore % ORE_PER_THOUSAND for ore in _list_ore(table))

@@ -13,7 +13,7 @@ from app.association.organisation import queries as organisation
 from app.association.register.domain import CasePanel, DecisionCited
 from app.association.register.services import map_decision_urls
 from app.documents.files.domain import DOCX
-from app.finance.statements.queries import part_years
+from app.finance.statements.queries import list_part_year_end_dates
 from app.funding.figures.domain.exhibits import iter_tables
 from app.funding.figures.services import render_word, render_workbook
 from app.kernel.core import clock
@@ -219,7 +219,7 @@ def _drafted(session: Session, found: YearDocument) -> dict[str, Any]:
         )
     # The section list already shows the warnings about sections.
     flaws = [one for one in draft.flaws if one.stops or not one.section_id]
-    days = part_years(session, found.year) if found.kind is PaperKind.INTERIM else []
+    days = list_part_year_end_dates(session, found.year) if found.kind is PaperKind.INTERIM else []
     return {
         "rows": rows,
         "periods": days,

@@ -70,7 +70,10 @@ def reopen(year: int, name: str) -> ViewResponse:
 @requires(WRITE_DOCUMENT)
 def place(year: int, name: str) -> ViewResponse:
     """Put the proposal on the agenda of a meeting of the board."""
-    found, ahead = _in(year, name, DocumentState.PROPOSED), budget.board_meetings(db.session())
+    found, ahead = (
+        _in(year, name, DocumentState.PROPOSED),
+        budget.list_open_board_meetings(db.session()),
+    )
     form = forms.PlaceForm(data={"meeting_id": ahead[0].meeting_id if ahead else None})
     form.meeting_id.choices = {str(one.meeting_id): ui.full_date(one.held_on) for one in ahead}
     if form.run_on_submit(adopting.place, document_id=found.id):
@@ -168,7 +171,7 @@ _AUDITED = (DocumentState.AUDITED, DocumentState.CLOSED)
 def _send_form(found: YearDocument) -> forms.SendForm:
     """Build the recipient form, ticking those that have not been sent the current files."""
     session = db.session()
-    addresses = budget.addresses(session) | queries.last_addresses(session)
+    addresses = budget.map_emails_by_member(session) | queries.last_addresses(session)
     members = {
         f"m{one.member_id}": Recipient(one.name, addresses.get(one.member_id, ""), one.member_id)
         for one in queries.discharges(session, found.year)

@@ -14,7 +14,7 @@ from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.documents.files.services import store, validate_upload
 from app.finance.statements.domain import MissingInput, checks, thousands
-from app.finance.statements.queries import statements
+from app.finance.statements.queries import build_statements
 from app.funding.figures.domain import secrecy, snapshots
 from app.funding.figures.domain.exhibits import WholeDocument, iter_tables
 from app.funding.initiatives import queries as initiative_queries
@@ -116,7 +116,7 @@ _BEFORE_THE_BOARD = {DocumentState.DRAFTING, DocumentState.PROPOSED}
 def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> Draft:
     """Build a document's draft with today's figures; ``annexes=False`` skips the annexes."""
     signed = queries.signed_tables(session, found.year - 1)
-    computed = statements(session, found.kind, found.year, signed=signed, until=found.until)
+    computed = build_statements(session, found.kind, found.year, signed=signed, until=found.until)
     computed = thousands.convert_statements(computed) if found.in_thousands else computed
     goals = goal_queries.goals_table(
         session, found.year, results=found.kind is not PaperKind.PLAN, as_of=computed.as_of
@@ -221,4 +221,6 @@ def changed_since(session: Session, found: YearDocument) -> Changes | None:
         then = [table for table in then if table.key in shared]
         now = tuple(table for table in now if table.key in shared)
     captions = snapshots.list_changed_tables(then, checks.drop_newer_tables(now, then))
-    return Changes(captions, [*checks.moved(then, now)]) if captions else None
+    return (
+        Changes(captions, [*checks.describe_changed_key_amounts(then, now)]) if captions else None
+    )

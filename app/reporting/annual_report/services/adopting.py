@@ -14,7 +14,7 @@ from app.association.reminders.services import queue_reminder_email
 from app.decisions.matters import services as matters
 from app.documents.screening import queries as screening_queries
 from app.documents.screening import services as screening
-from app.finance.budget.queries import board_meetings
+from app.finance.budget.queries import list_open_board_meetings
 from app.finance.budget.services import adopting as budget
 from app.funding.figures.domain import snapshots
 from app.funding.figures.services import store_as_word
@@ -59,7 +59,7 @@ def freeze(session: Session, *, actor: Actor, document_id: int, release_reason: 
     if screening_queries.list_unapproved_findings(session, finds):
         raise DomainError("year_document.holds_number", field="release_reason")
     if found.kind is PaperKind.PLAN:
-        found.budget_id = budget.freeze(session, actor=actor, year=found.year)
+        found.budget_id = budget.hold_open_version(session, actor=actor, year=found.year)
         draft = draft_of(session, found)  # the budget is no longer called a draft
     found.case = found.case or register.open_case(session, actor=actor, heading=found.title)
     paper = build_paper(session, found, draft)
@@ -77,7 +77,7 @@ def freeze(session: Session, *, actor: Actor, document_id: int, release_reason: 
 
 def _renew_annex(session: Session, actor: Actor, found: YearDocument) -> None:
     """Replace the annex and ruling of existing agenda items, leaving their text as it is."""
-    for ahead in board_meetings(session):
+    for ahead in list_open_board_meetings(session):
         at = {"meeting_id": ahead.meeting_id, "case_id": db.or_404(found.case_id)}
         if item := agenda_queries.find_item_about_case(session, **at):
             _exchange(session, actor, found, item, summoned=ahead.summoned)
@@ -125,7 +125,7 @@ def _reopen(
     session: Session, actor: Actor | None, found: YearDocument, sentence: str, sent_back: str = ""
 ) -> None:
     if found.budget_id is not None:
-        budget.unlock(session, actor=actor, budget_id=found.budget_id)
+        budget.release_held_version(session, actor=actor, budget_id=found.budget_id)
     found.budget_id = found.meeting_on = None
     advance(session, actor, found, DocumentEvent.REOPEN, sentence, sent_back=sent_back)
 
@@ -137,7 +137,9 @@ def place(session: Session, *, actor: Actor, document_id: int, meeting_id: int) 
         DomainError: ``year_document.not_proposed``; ``.no_meeting`` on ``meeting_id``.
     """
     found = locked_in(session, document_id, DocumentState.PROPOSED)
-    meeting = next((one for one in board_meetings(session) if one.meeting_id == meeting_id), None)
+    meeting = next(
+        (one for one in list_open_board_meetings(session) if one.meeting_id == meeting_id), None
+    )
     if meeting is None:
         raise DomainError("year_document.no_meeting", field="meeting_id")
     matter = _matter(session, found)
@@ -213,7 +215,7 @@ def adopt(
     sentence = f"registrerade att styrelsen fastställde dokumentet i {where}"
     advance(session, actor, found, DocumentEvent.ADOPT, sentence)
     if found.budget_id is not None:
-        budget.adopt_by(session, actor=actor, budget_id=found.budget_id, decision=came)
+        budget.adopt_with_plan(session, actor=actor, budget_id=found.budget_id, decision=came)
     if found.kind is PaperKind.ANNUAL:
         board = queries.awaited(session, found)
         queue_reminder_email(

@@ -28,7 +28,7 @@ def build_initiative_pages(
     for facts in running:
         # A masked § could be read back from its amount.
         if (activity := ledger.find_initiative(facts.id)) and not facts.has_secret_papers:
-            table = operations.initiative_amounts(ledger, document.year, activity)
+            table = operations.build_initiative_amounts_table(ledger, document.year, activity)
             amounts[facts.id] = thousands.convert_table(table) if document.in_thousands else table
     return initiatives.build_pages(
         running, computed.exhibits.get("initiatives", ()), document.initiative_reviews, amounts
@@ -48,7 +48,7 @@ def build_annex(
     if annex is AnnexKind.INITIATIVES:
         return initiatives.build_annex(heading, computed.exhibits.get("initiatives", ()), pages)
     if annex is AnnexKind.VIEWS:
-        return tuple(budget.views_chapters(session, year))
+        return tuple(budget.build_views_chapters(session, year))
     if annex is AnnexKind.SCORECARD:
         return (Chapter(heading, (goals, *_list_comments(session, document))),) if goals else ()
     if annex is AnnexKind.INDICATORS:

@@ -8,7 +8,7 @@ from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
 from app.association.reminders.services import queue_reminder_email
-from app.finance.statements.queries import part_years
+from app.finance.statements.queries import list_part_year_end_dates
 from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
@@ -61,7 +61,7 @@ def begin(session: Session, *, actor: Actor, kind: PaperKind, year: int) -> Year
 def _keep_period(session: Session, found: YearDocument) -> None:
     """Pin a delårsrapport to the latest books, so that newer ones do not change its figures."""
     if found.kind is PaperKind.INTERIM and found.until is None:
-        found.until = max(part_years(session, found.year), default=None)
+        found.until = max(list_part_year_end_dates(session, found.year), default=None)
 
 
 def choose_period(session: Session, *, actor: Actor, document_id: int, until: str) -> None:
@@ -72,7 +72,7 @@ def choose_period(session: Session, *, actor: Actor, document_id: int, until: st
         NotFound: when there are no such books.
     """
     found = locked_in(session, document_id, DocumentState.DRAFTING)
-    days = part_years(session, found.year) if found.kind is PaperKind.INTERIM else []
+    days = list_part_year_end_dates(session, found.year) if found.kind is PaperKind.INTERIM else []
     found.until = day = db.or_404({str(one): one for one in days}.get(until))
     note(session, actor, found, "period_chosen", f"valde perioden till den {format_day(day)}")
 

@@ -52,8 +52,11 @@ def _denied(document: YearDocument) -> bool:
 
 def of_year(session: Session, year: int) -> Year:
     """Load the facts on how far a year has come, without computing its tables."""
-    written, budgets = annual_report_queries.of_year(session, year), budget.versions(session, year)
-    consultation = budget.consultation(session, year)
+    written, budgets = (
+        annual_report_queries.of_year(session, year),
+        budget.list_versions(session, year),
+    )
+    consultation = budget.find_consultation(session, year)
     facts = Facts(
         year,
         clock.today(),

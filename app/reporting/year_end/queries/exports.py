@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.finance.books import queries as books
-from app.finance.books.domain.lines import member_key
+from app.finance.books.domain.lines import member_line_key
 from app.finance.books.domain.outcome import BookOutcome
 from app.finance.budget import queries as budget
 from app.finance.ledger.domain.outlook import Outlook
@@ -75,18 +75,18 @@ def value(session: Session, name: str, year: int, key: str) -> exports.Value:
 
 def export(session: Session, name: str, year: int) -> Export:
     """Build a tool's page for a year. It is for the office only, and hides no small group."""
-    tool, outcome = TOOLS[name], books.outcome(session, year)
+    tool, outcome = TOOLS[name], books.find_outcome(session, year)
     members = organisation.list_members(session, date(year, 1, 1))
-    parties = {member_key(one.id): one.party_type for one in members}
+    parties = {member_line_key(one.id): one.party_type for one in members}
     lacks, initiatives = list(_lacks_of_books(outcome)), []
     if INITIATIVE in tool.blocks:
-        outlook, decided = read_outlook(session, year), budget.decided_by_line(session, year)
+        outlook, decided = read_outlook(session, year), budget.sum_decided_by_line(session, year)
         facts = exports.association_facts(outlook, outcome, decided, parties)
         initiatives = [*_initiatives(session, outlook, outcome), *_projects(outlook, outcome)]
         lacks += _lacks_of_efforts(outlook)
     else:
         facts = exports.scb_facts(outcome, parties) if outcome else {}
-    faults = statements.list_overtaken(session, year) if outcome else ()
+    faults = statements.list_outdated_documents(session, year) if outcome else ()
     lacks += [(fault.text, "statements.year") for fault in faults]
     rows, wanted = value_rows(session, name, year), layout(session, name)
     kept = {key: exports.Kept(row.own, row.carried) for key, row in rows.items()}

@@ -12,7 +12,7 @@ from werkzeug.exceptions import HTTPException
 from app.finance.books import queries as books
 from app.finance.budget import queries as budget
 from app.finance.budget.domain.plan import STATE_TAGS
-from app.finance.budget.queries import known_year
+from app.finance.budget.queries import require_budget_year
 from app.finance.statements import queries as statements
 from app.finance.statements.domain import PaperKind, Statements, checks
 from app.kernel.core import clock
@@ -73,10 +73,10 @@ def index() -> ViewResponse:
 def show(year: int) -> ViewResponse:
     """Show how far a year has come, and what is missing."""
     session, handles = db.session(), require_actor().may(HANDLE_YEAR)
-    found = queries.of_year(session, known_year(year))
+    found = queries.of_year(session, require_budget_year(year))
     locked = found.facts.reached(PaperKind.ANNUAL, life.DocumentState.PROPOSED)
     booked = locked or found.facts.booked_to is not None
-    closing = statements.closing(session, year, overview=False) if booked else None
+    closing = statements.build_closing_statements(session, year, overview=False) if booked else None
     facts = replace(found.facts, disagrees=closing is not None and closing.disagrees)
     every = domain.steps(facts)
     now = domain.current(every)
@@ -109,7 +109,7 @@ def _wants(found: Year, facts: Facts, stage: Stage) -> Iterator[Want]:
         text = "Paragrafen om budgeten är justerad, men avviker från förslaget."
         yield Want(text, f"/budget/{facts.year}", "Ange vad styrelsen beslutade")
     in_books = stage in {Stage.INTERIM, Stage.CLOSING} and not facts.is_booked
-    waiting = books.waiting(db.session(), facts.year) if in_books else None
+    waiting = books.find_pending_book(db.session(), facts.year) if in_books else None
     if waiting:
         text = f"En fil för {facts.year} är inläst, men den används inte ännu."
         yield Want(text, waiting.place, "Slutför bokföringen")
@@ -143,7 +143,7 @@ def _besides(found: Year, closing: Statements | None, stage: Stage | None) -> It
     """Yield the things that need attention but do not block the current step."""
     facts = found.facts
     for since in closing.faults if closing and stage else ():
-        if since.key == checks.OVERTAKEN:
+        if since.key == checks.OUTDATED_CHECK_KEY:
             yield Want(since.text, since.href, kind="warning")
     if closing and stage and not facts.reached(closing.kind, life.DocumentState.PROPOSED):
         planning_left = stage in {Stage.PLAN, Stage.CONSULTATION, Stage.BUDGET}
@@ -156,7 +156,11 @@ def _besides(found: Year, closing: Statements | None, stage: Stage | None) -> It
             for want in _of_document(found, own):
                 text = f"{want.label}: {life.KIND_WORDS[kind].lower()}."
                 yield replace(want, text=text, kind="warning")
-    owing = budget.contributions(db.session(), facts.year) if facts.today.year == facts.year else ()
+    owing = (
+        budget.list_shares_for_year(db.session(), facts.year)
+        if facts.today.year == facts.year
+        else ()
+    )
     if unasked := [one.name for one in owing if one.to_request and not one.requested]:
         text = f"Årets bidrag är inte begärt från {join_words(unasked)}."
         yield Want(text, f"/bidrag/{facts.year}", "Begär medlemmarnas bidrag", "warning")
@@ -168,7 +172,7 @@ def waive(year: int, stage: str) -> ViewResponse:
     """Record that a step does not apply to the association that year."""
     kind = domain.DUTY_OF[Stage(stage)]
     with db.transaction() as session:
-        facts = queries.of_year(session, known_year(year)).facts
+        facts = queries.of_year(session, require_budget_year(year)).facts
         if allowed := domain.can_be_waived(facts, Stage(stage)):
             calendar.mark_duty(
                 session,
@@ -190,7 +194,10 @@ def unwaive(year: int, stage: str) -> ViewResponse:
     """Undo that a step was marked as not applying; a step that is really done stays."""
     kind = domain.DUTY_OF[Stage(stage)]
     with db.transaction() as session:
-        if queries.of_year(session, known_year(year)).facts.duties[kind].reference != NOT_OURS:
+        if (
+            queries.of_year(session, require_budget_year(year)).facts.duties[kind].reference
+            != NOT_OURS
+        ):
             return redirect_to("year.show", year=year)
         calendar.unmark_duty(
             session, actor=require_actor(), year=domain.duty_year(year, kind), kind=kind

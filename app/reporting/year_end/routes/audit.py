@@ -7,8 +7,8 @@ from flask import Blueprint, render_template
 
 from app.association.register.services import map_decision_urls
 from app.finance.books import queries as books
-from app.finance.books.domain import showing
-from app.finance.budget.queries import known_year
+from app.finance.books.domain import book_tables
+from app.finance.budget.queries import require_budget_year
 from app.finance.statements import queries as statements
 from app.finance.statements.domain import PaperKind
 from app.funding.figures.services import render_workbook
@@ -43,10 +43,13 @@ def _minutes(year: int, adopted_on: date | None) -> Iterator[tuple[date, str, st
 def show(year: int) -> ViewResponse:
     """Show the frozen report, the balances, the payments with both persons, and the minutes."""
     session = db.session()
-    written = annual_report_queries.of_year(session, known_year(year))
+    written = annual_report_queries.of_year(session, require_budget_year(year))
     frozen = {kind: one for kind, one in written.items() if one.state is not DocumentState.DRAFTING}
     report = frozen.get(PaperKind.ANNUAL)
-    booked, payments = statements.booked(session, year), list_paid_in_or_for_year(session, year)
+    booked, payments = (
+        statements.find_latest_outcome(session, year),
+        list_paid_in_or_for_year(session, year),
+    )
     ledger = Ledger.on(read_entries(session, [year]), None)
     cited = {grant.id: grant.decision_cited for one in payments for grant in one.grants}
     places = map_decision_urls(session, require_actor(), set(cited.values()))
@@ -57,8 +60,10 @@ def show(year: int) -> ViewResponse:
         report=report,
         withdrawn=annual_report_queries.withdrawn(session, written.get(PaperKind.ANNUAL)),
         papers=[routes.document_link(frozen[kind]) for kind in PaperKind if kind in frozen],
-        found=statements.closing(session, year, overview=False) if booked or report else None,
-        balances=showing.balances(booked) if booked else None,
+        found=statements.build_closing_statements(session, year, overview=False)
+        if booked or report
+        else None,
+        balances=book_tables.build_balances_table(booked) if booked else None,
         paid_in_year=[
             payment for payment in payments if payment.paid_on and payment.paid_on.year == year
         ],
@@ -78,8 +83,8 @@ def show(year: int) -> ViewResponse:
 @requires(domain.AUDIT_YEAR)
 def workbook(year: int) -> ViewResponse:
     """Download the year's account balances as an Excel file."""
-    booked = books.outcome(db.session(), known_year(year))
+    booked = books.find_outcome(db.session(), require_budget_year(year))
     if booked is None:
         raise NotFound(f"Bokföringen för {year} är inte inläst.")
-    table = showing.balances(booked)
+    table = book_tables.build_balances_table(booked)
     return download_xlsx(render_workbook(table.caption, [table]), f"saldon-{year}")

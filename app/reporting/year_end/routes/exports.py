@@ -6,7 +6,7 @@ from typing import Any
 from flask import Blueprint, flash, render_template, request, url_for
 from wtforms.validators import NumberRange, Optional
 
-from app.finance.budget.queries import known_year
+from app.finance.budget.queries import require_budget_year
 from app.funding.figures import services as figures
 from app.kernel.core import clock
 from app.kernel.core.errors import DomainError, format_error
@@ -65,7 +65,10 @@ def own_form(value: Value) -> OwnForm:
 def page(year: int, name: str) -> ViewResponse:
     """Show a year's values in the tool's order, each to be copied and ticked."""
     session = db.session()
-    found, row = queries.export(session, name, known_year(year)), queries.tool_row(session, name)
+    found, row = (
+        queries.export(session, name, require_budget_year(year)),
+        queries.tool_row(session, name),
+    )
     this = clock.today().year
     years = sorted({year, *range(this - 3, this + 1)}, reverse=True)
     return render_template(
@@ -102,7 +105,7 @@ def tick(year: int, name: str, key: str) -> ViewResponse:
                 session,
                 actor=require_actor(),
                 name=name,
-                year=known_year(year),
+                year=require_budget_year(year),
                 key=key,
                 carried=carried,
             )
@@ -115,7 +118,7 @@ def tick(year: int, name: str, key: str) -> ViewResponse:
 @requires(exports.EXPORT)
 def own(year: int, name: str, key: str) -> ViewResponse:
     """Enter the office's own value where Klubba has none or a different one."""
-    value = queries.value(db.session(), name, known_year(year), key)
+    value = queries.value(db.session(), name, require_budget_year(year), key)
     form = own_form(value)
     if form.run_on_submit(services.set_own, name=name, year=year, key=key):
         return flash_and_redirect(
@@ -133,7 +136,7 @@ def order(year: int, name: str) -> ViewResponse:
     layout = queries.layout(db.session(), name)
     return render_template(
         "reporting/year_end/export_order.html",
-        year=known_year(year),
+        year=require_budget_year(year),
         name=name,
         tool=TOOLS[name],
         layout=layout,
@@ -162,7 +165,7 @@ def arrange(year: int, name: str) -> ViewResponse:
 @requires(exports.EXPORT)
 def excel(year: int, name: str) -> ViewResponse:
     """Download a tool's values for a year as an Excel file."""
-    found = queries.export(db.session(), name, known_year(year))
+    found = queries.export(db.session(), name, require_budget_year(year))
     title = f"{TOOLS[name].title} {year}".replace(":", "")
     table = exports.as_table(title, found.parts, thousands=found.layout.thousands)
     remark = " ".join([*(text for text, _ in found.lacks), TOOLS[name].unverified])

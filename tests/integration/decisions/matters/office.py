@@ -220,7 +220,7 @@ class Office:
         return [case for case in self.cases if not case.is_budget]
 
     def find_budget(self):
-        return next(iter(budget_queries.versions(self.session, BUDGET_YEAR)), None)
+        return next(iter(budget_queries.list_versions(self.session, BUDGET_YEAR)), None)
 
     def get_application(self, case):
         return self.session.get_one(Application, case.application_id)
@@ -338,16 +338,16 @@ class Office:
     @action(2, lambda o: o._list_budget(None, BudgetState.DRAFT), percent=PERCENTS[:-1])
     def propose_budget(self, budget, percent):
         session, meeting, ore = self.session, self._find_meeting(), percent * 50_000 * KR
-        budget = budget or budgets.begin(session, actor=self.actor, year=BUDGET_YEAR)
+        budget = budget or budgets.create_draft(session, actor=self.actor, year=BUDGET_YEAR)
         session.flush()
-        year = budget_queries.budget_year(session, BUDGET_YEAR)
+        year = budget_queries.find_budget_year(session, BUDGET_YEAR)
         about, amounts = (
             {"actor": self.actor, "row": budget},
             {BudgetItem("individual"): (ore, 0, 0)},
         )
-        budgets.write(session, version=year.version_id, amounts=amounts, **about)
+        budgets.save_draft(session, version=year.version_id, amounts=amounts, **about)
         session.flush()
-        adopting.propose(session, version=year.version_id, meeting_id=meeting.id, **about)
+        adopting.propose_budget(session, version=year.version_id, meeting_id=meeting.id, **about)
         if len(self.cases) == len(self.applications):
             self.cases.append(model.Case(None, year.case_id))
         (case,) = (case for case in self.cases if case.is_budget)
@@ -358,16 +358,16 @@ class Office:
     def place_budget(self, budget, another):
         (case,) = (case for case in self.cases if case.is_budget)
         meeting = self._find_meeting(another=another)
-        version = budget_queries.budget_year(self.session, BUDGET_YEAR).version_id
-        adopting.propose(
+        version = budget_queries.find_budget_year(self.session, BUDGET_YEAR).version_id
+        adopting.propose_budget(
             self.session, actor=self.actor, row=budget, version=version, meeting_id=meeting.id
         )
         meeting.proposals[case] = case.proposal
 
     @action(2, lambda office: office._list_budget(BudgetState.PROPOSED))
     def withdraw_budget(self, budget):
-        version = budget_queries.budget_year(self.session, BUDGET_YEAR).version_id
-        adopting.withdraw(self.session, actor=self.actor, row=budget, version=version)
+        version = budget_queries.find_budget_year(self.session, BUDGET_YEAR).version_id
+        adopting.withdraw_proposal(self.session, actor=self.actor, row=budget, version=version)
 
     def _list_decided(self):
         is_busy = len(meetings_in(*BEFORE_OPENING, *WRITING)(self)) > 1

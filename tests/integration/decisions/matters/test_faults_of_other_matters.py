@@ -30,22 +30,22 @@ REFERRAL = {"ruling_verdict": "refer_back", "ruling_reason": "till kansliet för
 def hold_on_budget(session, world):
     """Return a budget with a frame of 5 000 000 kr, and the meeting where it is proposed."""
     actor, meeting = cycle.office(world), create_meeting(session, world)
-    budget = drafting.begin(session, actor=actor, year=2018)
+    budget = drafting.create_draft(session, actor=actor, year=2018)
     year, amounts = (
-        drafting.locked(session, 2018),
+        drafting.lock_budget_year(session, 2018),
         {BudgetItem("individual"): (5_000_000 * KR, 0, 0)},
     )
     where = {"actor": actor, "row": budget}
-    drafting.write(session, version=year.version_id, amounts=amounts, **where)
+    drafting.save_draft(session, version=year.version_id, amounts=amounts, **where)
     session.flush()
-    budget_adopting.propose(session, version=year.version_id, meeting_id=meeting.id, **where)
+    budget_adopting.propose_budget(session, version=year.version_id, meeting_id=meeting.id, **where)
     return budget, hold(session, world, meeting)
 
 
 @pytest.fixture
 def on_budget(db_session, world, as_user):
     budget, meeting = hold_on_budget(db_session, world)
-    case_id = budgets.budget_year(db_session, 2018).case_id
+    case_id = budgets.find_budget_year(db_session, 2018).case_id
     return budget, Sitting(db_session, world, as_user(world.director), meeting, case_id)
 
 
@@ -57,7 +57,7 @@ def test_a_clause_that_lowers_the_frame_stops_the_lock_until_the_budget_is_chang
     sitting.save("ramen för insatser dock ska vara 4 000 000 kr")
     sitting.assert_lock_refuses("unconfirmed", "bekrafta")
 
-    version = budgets.budget_year(db_session, 2018).version_id
+    version = budgets.find_budget_year(db_session, 2018).version_id
     office.post(BUDGET, data={"do": "las-upp", "version": version})
     form = office.get(f"{BUDGET}/andra").form() | {"individual-0": "4 000 000"}
     office.post(f"{BUDGET}/andra", data=form)

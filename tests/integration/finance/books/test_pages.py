@@ -15,7 +15,7 @@ from werkzeug.test import encode_multipart
 
 from app.finance.activities.queries import list_projects
 from app.finance.books import queries, services
-from app.finance.books.domain.outcome import Belonging
+from app.finance.books.domain.outcome import LinePlacement
 from app.finance.budget import services as drafting
 from app.finance.budget.domain.plan import BudgetItem
 from app.finance.ledger.queries import read_ledger
@@ -97,13 +97,13 @@ def test_the_kommuns_file_gives_the_printed_tables_of_2018(office):
     own = ("14711", "14712", "2991", "2992", "20_58_10", "20_58_20", "20_58_30")
     kommun = f"member-{office.world.members[3].id}"
     shown = office.send(placing, rad_3513=kommun, **{f"rad_{key}": "new" for key in own})
-    assert queries.outcome(office.session, 2018) is None
-    assert queries.waiting(office.session, 2018).unplaced == []
+    assert queries.find_outcome(office.session, 2018) is None
+    assert queries.find_pending_book(office.session, 2018).unplaced == []
 
     year = office.send(shown, f"{shown.request.path}/anvand")
     assert "Årets resultat −431 372 205 645" in year.words
 
-    keys = {line.name: key for key, line in queries.lines(office.session).items()}
+    keys = {line.name: key for key, line in queries.load_lines(office.session).items()}
     notes = {
         **{f"note_2.{key}": key for key in ("administration", "audit", "education", "staff")},
         "note_2.structural": "structural",
@@ -119,7 +119,7 @@ def test_the_kommuns_file_gives_the_printed_tables_of_2018(office):
         "note_5.rent": keys["Upplupna hyreskostnader"],
         "note_5.salaries": keys["Upplupna löner"],
     }
-    years = queries.outcomes(office.session, [2017, 2018])
+    years = queries.map_outcomes_by_year(office.session, [2017, 2018])
     assert rows_of([years[2018], years[2017]], notes).items() >= printed_rows(KOMMUN).items()
 
     behind = office.client.get(f"/bokforing/2018/rader/{keys['Arena Ungdom']}").words
@@ -142,20 +142,20 @@ def test_next_year_only_the_new_account_is_asked_about(office):
     assert (placing.value("rad-6420"), placing.value("rad-4010")) == ("audit", "structural")
 
     assert "också i" not in office.send(placing, rad_4010="staff").words
-    assert queries.outcome(office.session, 2016).lines["structural"] == 70_000
+    assert queries.find_outcome(office.session, 2016).lines["structural"] == 70_000
     told = office.fill(placing.request.path, rad_4010="individual", everywhere="y")
     assert "ändrad också i bokföringen för 2016" in told.words
-    version = queries.version(office.session, 2)
+    version = queries.find_book_version(office.session, 2)
     office.fill(placing.request.path)
-    assert queries.version(office.session, 2) == version
-    assert queries.outcome(office.session, 2016).lines["individual"] == 70_000
+    assert queries.find_book_version(office.session, 2) == version
+    assert queries.find_outcome(office.session, 2016).lines["individual"] == 70_000
 
 
 def test_an_account_that_has_another_name_is_asked_about_again(office):
     office.use(sie())
     renamed = '#KONTO 4010 "Tolkar"\n#KONTO 1930 "FÖRETAGSKONTO"\n#KONTO 2067 ""'
     office.send(office.bring(sie(renamed + NEXT, year=2017)))
-    assert queries.book(office.session, 2).new == ["4010", "6420"]
+    assert queries.get_book(office.session, 2).new == ["4010", "6420"]
 
 
 def test_own_lines_that_read_the_same_are_one(office):
@@ -180,34 +180,36 @@ def test_rule_place_a_book_is_used_only_when_every_account_has_a_line(office):
 
 
 def test_a_place_is_refused_by_the_service_too(office):
-    brought = services.read("bok.se", sie())
-    book = services.add(office.session, actor=office.actor, brought=brought)
+    brought = services.parse_upload("bok.se", sie())
+    book = services.add_book(office.session, actor=office.actor, upload=brought)
     on = {"actor": office.actor, "book": book}
     with pytest.raises(DomainError, match=r"books\.unconfirmed"):
-        services.place(office.session, **on, version=1, places={})
+        services.place_accounts(office.session, **on, version=1, places={})
     period = services.Period(date(2016, 12, 31), book.chart, "")
-    services.confirm(office.session, **on, version=1, period=period)
+    services.confirm_period(office.session, **on, version=1, period=period)
 
     with pytest.raises(DomainError, match=r"transition\.not_allowed"):
-        services.confirm(office.session, **on, version=2, period=replace(period, year_index=-1))
+        services.confirm_period(
+            office.session, **on, version=2, period=replace(period, year_index=-1)
+        )
     for line in ("cash", "new"):
-        places = {"1930" if line == "new" else "4010": Belonging(line)}
+        places = {"1930" if line == "new" else "4010": LinePlacement(line)}
         with pytest.raises(DomainError, match=r"books\.wrong_line"):
-            services.place(office.session, **on, version=book.version_id, places=places)
+            services.place_accounts(office.session, **on, version=book.version_id, places=places)
 
 
 def test_a_corrected_file_replaces_the_former_which_can_be_used_again(office):
     office.use(sie())
     office.use(sie(OPEN.replace("700", "600").replace("400", "500")))
-    states = lambda: [one.state for one in queries.books(office.session)]  # noqa: E731
-    assert (states(), queries.outcome(office.session, 2016).result) == (
+    states = lambda: [one.state for one in queries.list_books(office.session)]  # noqa: E731
+    assert (states(), queries.find_outcome(office.session, 2016).result) == (
         ["in_use", "replaced"],
         40_000,
     )
     assert "Ersatta filer" in office.client.get("/bokforing").words
     assert "Nu används bok.se" in office.client.get("/bokforing/filer/1").words
     assert office.client.get("/bokforing/filer/2/period").status_code == 303
-    version = {"version": queries.version(office.session, 2)}
+    version = {"version": queries.find_book_version(office.session, 2)}
     assert office.client.post("/bokforing/filer/2/ta-bort", data=version).status_code == 422
 
     office.press(2, "sluta-anvanda")
@@ -215,7 +217,7 @@ def test_a_corrected_file_replaces_the_former_which_can_be_used_again(office):
     office.press(2, "ta-bort")
     assert "Ingen bokföring för året" in office.client.get("/bokforing/2016/rader/state").words
     office.press(1, "anvand")
-    assert (states(), queries.outcome(office.session, 2016).result) == (["in_use"], 30_000)
+    assert (states(), queries.find_outcome(office.session, 2016).result) == (["in_use"], 30_000)
 
 
 def test_parts_of_a_year_stand_beside_each_other_and_the_latest_is_booked(office):
@@ -231,8 +233,8 @@ def test_parts_of_a_year_stand_beside_each_other_and_the_latest_is_booked(office
 
     assert year.heading == "Bokföring 2016 till och med 31 augusti"
     assert "Årets resultat 300" in office.client.get("/bokforing/2016?till=2016-04-30").words
-    assert queries.outcome(office.session, 2016).result == 40_000
-    assert not queries.key_figures(office.session, [2016])[2016].booked
+    assert queries.find_outcome(office.session, 2016).result == 40_000
+    assert not queries.map_key_figures_by_year(office.session, [2016])[2016].booked
 
 
 def test_the_year_before_and_another_dimension_can_be_chosen(office):
@@ -248,11 +250,11 @@ def test_the_year_before_and_another_dimension_can_be_chosen(office):
     office.send(placing)
     office.press(1, "anvand")
 
-    assert queries.outcomes(office.session, [2015, 2016]).keys() == {2015}
-    posts = queries.outcome(office.session, 2015).posts
+    assert queries.map_outcomes_by_year(office.session, [2015, 2016]).keys() == {2015}
+    posts = queries.find_outcome(office.session, 2015).posts
     assert {post.object_name: post.ore for post in posts if post.object_name} == {"b": 700}
     assert office.bring(sie(NEXT + before + objects)).value("dimension") is not None
-    assert queries.books(office.session)[0].dimension == "1"
+    assert queries.list_books(office.session)[0].dimension == "1"
 
 
 def test_comparison_figures_never_displace_the_years_own_books(office):
@@ -262,14 +264,14 @@ def test_comparison_figures_never_displace_the_years_own_books(office):
     assert "/bokforing/filer/1" in office.client.get("/bokforing/2016").text
     office.press(1, "jamforelsetal")
     assert booked_to(office, 2016) == date(2016, 12, 31)
-    assert queries.outcome(office.session, 2016).compared
+    assert queries.find_outcome(office.session, 2016).compared
     office.press(1, "jamforelsetal")
     assert booked_to(office, 2016) is None
     office.press(1, "jamforelsetal")
 
     office.use(sie(), "2016-11-30")
 
-    booked = queries.outcome(office.session, 2016)
+    booked = queries.find_outcome(office.session, 2016)
     assert (booked.ends_on, booked.whole_year) == (date(2016, 11, 30), False)
     assert booked_to(office, 2016) == booked.ends_on
 
@@ -278,7 +280,7 @@ def booked_to(office, year):
     """Return the date a year is booked to, asserting that Året and the annual report agree."""
     office.session.commit()
     day = year_end.of_year(office.session, year).facts.booked_to
-    books = statements.of_money(office.session, PaperKind.ANNUAL, year, signed=())
+    books = statements.build_money_statements(office.session, PaperKind.ANNUAL, year, signed=())
     assert any(lack.stops for lack in books.lacks) is (day != date(year, 12, 31))
     return day
 
@@ -291,7 +293,7 @@ def test_the_office_is_told_when_a_file_is_older_or_shorter_than_it_seems(office
     assert "är äldre än bok.se (2017-04-20)" in office.send(january, ends_on="2016-12-31").words
     autumn = office.send(office.bring(sie(f"#GEN 20161005{OPEN}")), ends_on="2016-12-31")
     assert "skapades 2016-10-05, men den anges gälla till och med 2016-12-31" in autumn.words
-    assert queries.outcome(office.session, 2016).book_id == 1
+    assert queries.find_outcome(office.session, 2016).book_id == 1
 
 
 def test_rule_books_a_year_that_opens_otherwise_than_the_last_closed_is_warned_of(office):
@@ -300,10 +302,12 @@ def test_rule_books_a_year_that_opens_otherwise_than_the_last_closed_is_warned_o
 
     told = "1930 Företagskonto slutade förra året på 400 kr men börjar året på 410 kr."
     assert f"{told} Det skiljer 10 kr." in year.words
-    assert [one.account for one in queries.breaks(office.session, 2017)] == ["1930"]
+    assert [one.account for one in queries.list_opening_gaps_for_year(office.session, 2017)] == [
+        "1930"
+    ]
 
     office.use(sie("#KPTYP KOMMUNBAS" + NEXT.replace("1930", "1951"), year=2018))
-    (found,) = queries.breaks(office.session, 2018)
+    (found,) = queries.list_opening_gaps_for_year(office.session, 2018)
     assert (found.name, found.closed, found.opened) == ("Kassa och bank", 36_000, 40_000)
 
 
@@ -315,8 +319,11 @@ def test_a_list_without_a_period_is_asked_for_it_and_sent_twice_is_one_book(offi
 
     office.use(content, "2016-12-31")
 
-    assert len(queries.books(office.session)) == 1
-    assert (queries.outcome(office.session, 2016).result, queries.breaks(office.session, 2016)) == (
+    assert len(queries.list_books(office.session)) == 1
+    assert (
+        queries.find_outcome(office.session, 2016).result,
+        queries.list_opening_gaps_for_year(office.session, 2016),
+    ) == (
         30_000,
         [],
     )
@@ -326,7 +333,7 @@ def test_destroyed_letters_are_taken_from_an_earlier_file(office):
     office.use(sie())
     office.bring(sie(NEXT, year=2017).decode(errors="replace").encode())
 
-    assert queries.books(office.session)[0].parsed.names["1930"] == "Företagskonto"
+    assert queries.list_books(office.session)[0].parsed.names["1930"] == "Företagskonto"
 
 
 def booked_by_initiative(session):
@@ -362,7 +369,7 @@ def test_rule_paid_an_object_on_an_initiative_is_compared_with_what_was_paid(
 
     own_account = sie(OPEN.replace("4010", "4011") + f'#KONTO 4011 "{found.name}"', year=2017)
     office.use(own_account, "2017-08-31")
-    booked = queries.outcome(db_session, 2017)
+    booked = queries.find_outcome(db_session, 2017)
     assert booked_by_initiative(db_session) == {found.id: 70_000}
     assert booked.lines["individual"] == 70_000
 
@@ -378,7 +385,7 @@ def test_own_lines_are_added_renamed_and_removed_while_nothing_stands_on_them(of
     assert "används i bokföringen för 2016" in office.client.post(f"{line}/ta-bort").words
     office.fill("/bokforing/filer/1/konton", rad_4010="individual")
     office.client.post(f"{line}/ta-bort")
-    assert queries.own_lines(office.session) == []
+    assert queries.list_own_lines(office.session) == []
 
 
 def test_earlier_years_are_typed_until_their_books_come(office):
@@ -424,7 +431,7 @@ def test_page_and_command_refuse_the_broken_and_the_too_large_alike(office, app,
         assert (page.status_code, command.exit_code, command.stdout) == (status, 1, "")
         assert told in page.words
         assert told in command.stderr
-    assert queries.books(office.session) == []
+    assert queries.list_books(office.session) == []
 
 
 def test_the_command_prints_what_was_understood(app):
@@ -442,20 +449,22 @@ def test_the_command_prints_what_was_understood(app):
 
 def test_ten_years_are_asked_for_in_as_many_statements_as_one(office, counting):
     for year in range(2009, 2019):
-        book = services.add(
-            office.session, actor=office.actor, brought=services.read("bok.se", sie(year=year))
+        book = services.add_book(
+            office.session,
+            actor=office.actor,
+            upload=services.parse_upload("bok.se", sie(year=year)),
         )
         on = {"actor": office.actor, "book": book}
         period = services.Period(date(year, 12, 31), book.chart, "")
-        services.confirm(office.session, **on, version=book.version_id, period=period)
-        places = queries.suggestions(office.session, book)
-        services.place(office.session, **on, version=book.version_id, places=places)
-        services.use(office.session, **on, version=book.version_id)
+        services.confirm_period(office.session, **on, version=book.version_id, period=period)
+        places = queries.suggest_placements(office.session, book)
+        services.place_accounts(office.session, **on, version=book.version_id, places=places)
+        services.use_book(office.session, **on, version=book.version_id)
     office.session.flush()
     office.session.expire_all()
 
     with counting() as asked:
-        found = queries.key_figures(office.session, range(2009, 2019))
+        found = queries.map_key_figures_by_year(office.session, range(2009, 2019))
 
     assert [one.result for one in found.values()] == [30_000] * 10
     assert len(asked) == 5
@@ -471,7 +480,7 @@ def test_the_office_and_the_auditor_fetch_the_file_until_it_is_weeded_out(
     assert "Hämta filen" not in auditor.get("/bokforing/2016").words  # nobody asked to keep it
     sent = {"file": (io.BytesIO(sie(year=2017)), "bok.se"), "keep": "y"}
     office.client.post("/bokforing", data=sent)
-    address = f"/bokforing/filer/{queries.books(office.session)[0].id}/fil"
+    address = f"/bokforing/filer/{queries.list_books(office.session)[0].id}/fil"
 
     assert auditor.get(address).data == sie(year=2017)
     assert member.get(address).status_code == 403
@@ -481,9 +490,9 @@ def test_the_office_and_the_auditor_fetch_the_file_until_it_is_weeded_out(
 
 def test_a_project_is_placed_on_a_row_of_the_budget_and_takes_its_name(office):
     session, names = office.session, ("Samordnare", "Lotsen")
-    row = drafting.begin(session, actor=None, year=2016)
+    row = drafting.create_draft(session, actor=None, year=2016)
     amounts = {BudgetItem("structural", name): (500_00, 0, 0) for name in names}
-    drafting.write(session, actor=None, row=row, version=1, amounts=amounts)
+    drafting.save_draft(session, actor=None, row=row, version=1, amounts=amounts)
     projects_by_name = {project.name: project for project in list_projects(session)}
     projects = """#OBJEKT 6 1 "Samordnare 50 %"
 #OBJEKT 6 2 "P-17"
@@ -495,7 +504,7 @@ def test_a_project_is_placed_on_a_row_of_the_budget_and_takes_its_name(office):
         sie(OPEN + projects), insats_6_58_2=projects_by_name["Lotsen"].key, rad_6_58_2="structural"
     )
 
-    booked = queries.outcome(session, 2016)
+    booked = queries.find_outcome(session, 2016)
     assert {post.activity: post.ore for post in booked.posts if post.activity} == {
         projects_by_name["Samordnare"]: 100_00,
         projects_by_name["Lotsen"]: 200_00,

@@ -43,12 +43,12 @@ class Desk:
 
     def press(self, act, year=2018, number=1):
         self.session.expire_all()
-        version = queries.budget_year(self.session, year).version_id
+        version = queries.find_budget_year(self.session, year).version_id
         return self.send(f"/budget/{year}/{number}", {"do": act, "version": version})
 
     def plan(self, year=2018):
         self.session.expire_all()
-        return queries.plan(self.session, year, newest=True)
+        return queries.find_plan(self.session, year, newest=True)
 
     def frames(self):
         self.session.expire_all()

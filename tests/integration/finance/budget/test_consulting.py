@@ -66,7 +66,7 @@ def test_members_answer_once_each_and_the_board_gets_the_views_as_an_annex(
     late = {"stance": "agrees", "answered_by": "Siv"}
     assert "Samrådet är avslutat" in member.post(link, data=late).words
     desk.fill("/budget/2018/1/styrelsen", meeting=meeting.id)
-    case_id = queries.budget_year(desk.session, 2018).case_id
+    case_id = queries.find_budget_year(desk.session, 2018).case_id
     item = agenda_queries.find_item_about_case(desk.session, meeting_id=meeting.id, case_id=case_id)
     titles = desk.session.scalars(select(Annex.title).order_by(Annex.id))
     assert [one[:13] for one in titles] == ["Förslag till ", "Medlemssamråd"]
@@ -123,9 +123,9 @@ def test_a_budget_changed_after_the_page_was_opened_is_not_sent(desk):
 
     refused = desk.send(HOME, older)
 
-    assert queries.consultation(desk.session, 2018) is None
+    assert queries.find_consultation(desk.session, 2018) is None
     desk.send(HOME, refused.form())
-    assert queries.consultation(desk.session, 2018) is not None
+    assert queries.find_consultation(desk.session, 2018) is not None
 
 
 def test_a_link_takes_ten_answers_and_none_long_after_the_last_day(desk, new_client, outbox, clock):

@@ -13,7 +13,7 @@ XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 
 def standing(desk, at=-1):
     desk.session.expire_all()
-    return queries.contributions(desk.session, 2018)[at]
+    return queries.list_shares_for_year(desk.session, 2018)[at]
 
 
 def test_contributions_are_requested_in_parts_registered_mailed_and_received(desk, outbox):
@@ -28,7 +28,7 @@ def test_contributions_are_requested_in_parts_registered_mailed_and_received(des
     (mail,) = outbox()
     assert (mail.recipient, len(mail.attachments)) == ("kassa@norrsele.example", 1)
     assert "100\xa0000\xa0kr" in mail.body
-    found = queries.contribution_year(desk.session, 2018)
+    found = queries.find_contribution_year(desk.session, 2018)
     assert [one.direction for one in register.list_records(desk.session, found.case_id)] == [
         "out"
     ] * 3
@@ -113,4 +113,4 @@ def test_a_late_contribution_is_a_task_until_it_has_come_and_can_be_reminded_of(
     assert task not in desk.client.get("/oversikt").words
     desk.send(f"{home}/paminn", desk.sent | {"version": 5, "email": "k@norrsele.example"})
     assert len(outbox()) == 2
-    assert queries.addresses(desk.session) == {last: "k@norrsele.example"}
+    assert queries.map_emails_by_member(desk.session) == {last: "k@norrsele.example"}

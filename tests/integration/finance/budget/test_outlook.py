@@ -12,7 +12,7 @@ from app.finance.books import services as bookkeeping
 from app.finance.books.domain import AccountChart
 from app.finance.budget import queries
 from app.finance.ledger.queries import read_ledger
-from app.finance.statements.queries import closing
+from app.finance.statements.queries import build_closing_statements
 from app.funding.ledger.domain import Measure
 from app.funding.payments import queries as payments
 from app.funding.payments.services import adjusting
@@ -42,13 +42,13 @@ SIE = """#FLAGGA 0
 
 def book(desk, ends_on):
     session, who = desk.session, {"actor": desk.actor}
-    brought = bookkeeping.read("bok.se", SIE.format(year=ends_on.year).encode("cp437"))
-    made = bookkeeping.add(session, brought=brought, **who)
+    brought = bookkeeping.parse_upload("bok.se", SIE.format(year=ends_on.year).encode("cp437"))
+    made = bookkeeping.add_book(session, upload=brought, **who)
     period = bookkeeping.Period(ends_on, AccountChart.BAS, made.dimension)
-    bookkeeping.confirm(session, book=made, version=made.version_id, period=period, **who)
-    places = books.suggestions(session, made)
-    bookkeeping.place(session, book=made, version=made.version_id, places=places, **who)
-    bookkeeping.use(session, book=made, version=made.version_id, **who)
+    bookkeeping.confirm_period(session, book=made, version=made.version_id, period=period, **who)
+    places = books.suggest_placements(session, made)
+    bookkeeping.place_accounts(session, book=made, version=made.version_id, places=places, **who)
+    bookkeeping.use_book(session, book=made, version=made.version_id, **who)
 
 
 @pytest.fixture
@@ -210,7 +210,11 @@ def test_a_row_that_is_joined_with_a_project_in_the_books_is_one_row_everywhere(
     desk.send(row, {"same_as": booked.key})
 
     desk.session.expire_all()
-    costs = next(table for table in closing(desk.session, 2017).tables if table.key == "costs")
+    costs = next(
+        table
+        for table in build_closing_statements(desk.session, 2017).tables
+        if table.key == "costs"
+    )
     assert [(row.label, row.cells[0].value, row.cells[1].value) for row in costs.rows[:-2]] == [
         ("Lotsen", 42_000 * KR, 90_000 * KR)
     ]
@@ -267,7 +271,7 @@ def test_the_office_gives_a_row_a_forecast_of_its_own_and_takes_it_away(desk, fo
     desk.send(address, {"ore": "10 000", "why": why})
 
     assert cells(desk.send(address, desk.sent), "Lokalhyra")[4:6] == ["5 000", "10 000"]
-    assert len(queries.own_forecasts(desk.session, 2017)) == 1
+    assert len(queries.list_own_forecasts(desk.session, 2017)) == 1
     assert f"bedömning 2017-08-10: {why}" in desk.client.get("/ekonomi/2017/rader/rent").words
     desk.send(address, {})
     assert cells(desk.send(address, {}), "Lokalhyra")[5] == "5 000"

@@ -27,7 +27,7 @@ def proposed(desk):
 
 
 def get_case_id(desk):
-    return queries.budget_year(desk.session, 2018).case_id
+    return queries.find_budget_year(desk.session, 2018).case_id
 
 
 def decide(desk, meeting, **ruling):
@@ -115,7 +115,7 @@ def test_versions_are_entered_revised_and_taken_back_with_their_frames(desk):
     desk.draft(2019, frame="900")
     desk.enter(2019)
     desk.draft(frame="300")
-    assert queries.plan(desk.session, 2018).number == 1
+    assert queries.find_plan(desk.session, 2018).number == 1
     assert "fastställdes 2017-02-10" in desk.enter(number=2, day="2017-02-09").words
     desk.enter(number=2, day="2017-02-14", reference="§ 8")
     assert desk.frames() == {2018: 400, 2019: 900, 2020: 700, 2021: 700}
@@ -188,19 +188,19 @@ def test_of_two_who_write_the_second_sees_both_amounts(desk):
 
 def test_the_paragraph_that_adopts_the_verksamhetsplan_adopts_the_version_that_it_held(desk):
     session, who = desk.session, {"actor": desk.actor}
-    assert adopting.freeze(session, year=2018, **who) is None
+    assert adopting.hold_open_version(session, year=2018, **who) is None
     desk.draft()
-    held = adopting.freeze(session, year=2018, **who)
+    held = adopting.hold_open_version(session, year=2018, **who)
     assert "Lås upp dokumentet först" in desk.press("las-upp").words
-    adopting.unlock(session, budget_id=held, **who)
+    adopting.release_held_version(session, budget_id=held, **who)
     assert desk.plan().state == "draft"
 
-    adopting.freeze(session, year=2018, **who)
+    adopting.hold_open_version(session, year=2018, **who)
     case = register.open_case(session, heading="Verksamhetsplan", **who)
     came = decisions.record_paragraph(session, case.id, ["anta planen"], label="§ 9")
     for _ in range(2):
-        adopting.adopt_by(session, actor=None, budget_id=held, decision=came)
-    adopting.unlock(session, budget_id=held, **who)
+        adopting.adopt_with_plan(session, actor=None, budget_id=held, decision=came)
+    adopting.release_held_version(session, budget_id=held, **who)
 
     assert (desk.plan().words, desk.frames()) == (
         "version 1, fastställd 2017-02-15, § 9",
@@ -210,11 +210,11 @@ def test_the_paragraph_that_adopts_the_verksamhetsplan_adopts_the_version_that_i
 
 def test_services_refuse_what_the_forms_let_through_to_nobody(desk):
     desk.draft()
-    own = {"actor": desk.actor, "row": queries.version(desk.session, 2018, 1), "version": None}
+    own = {"actor": desk.actor, "row": queries.get_version(desk.session, 2018, 1), "version": None}
     with pytest.raises(DomainError, match=r"budget\.no_meeting"):
-        adopting.propose(desk.session, meeting_id=99, **own)
+        adopting.propose_budget(desk.session, meeting_id=99, **own)
     with pytest.raises(DomainError, match=r"budget\.no_reference"):
-        adopting.enter_decision(desk.session, day=date(2017, 1, 1), reference=" ", **own)
+        adopting.record_external_adoption(desk.session, day=date(2017, 1, 1), reference=" ", **own)
 
 
 def test_the_board_reads_and_only_the_office_writes(desk, new_client, sign_in):

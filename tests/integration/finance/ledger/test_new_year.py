@@ -54,10 +54,13 @@ class NewYear(Story):
         self.seen = set()
 
     def adopt_budget(self):
-        which = {"actor": self.actor, "row": drafting.begin(self.session, actor=None, year=2017)}
+        which = {
+            "actor": self.actor,
+            "row": drafting.create_draft(self.session, actor=None, year=2017),
+        }
         self.session.flush()
-        version = budgets.budget_year(self.session, 2017).version_id
-        adopting.enter_decision(
+        version = budgets.find_budget_year(self.session, 2017).version_id
+        adopting.record_external_adoption(
             self.session, version=version, day=clock.today(), reference="9", **which
         )
 
@@ -96,13 +99,15 @@ class NewYear(Story):
 
     def book(self, kronor, ends_on=date(2017, 12, 31)):
         content = SIE.format(cost=kronor, bank=500_000 - kronor).encode("cp437")
-        book = books.add(self.session, actor=self.actor, brought=books.read("bok.se", content))
+        book = books.add_book(
+            self.session, actor=self.actor, upload=books.parse_upload("bok.se", content)
+        )
         which = {"actor": self.actor, "book": book}
         period = books.Period(ends_on, AccountChart.BAS, book.dimension)
-        books.confirm(self.session, version=book.version_id, period=period, **which)
-        places = book_queries.suggestions(self.session, book)
-        books.place(self.session, version=book.version_id, places=places, **which)
-        books.use(self.session, version=book.version_id, **which)
+        books.confirm_period(self.session, version=book.version_id, period=period, **which)
+        places = book_queries.suggest_placements(self.session, book)
+        books.place_accounts(self.session, version=book.version_id, places=places, **which)
+        books.use_book(self.session, version=book.version_id, **which)
 
     def amounts(self, year, as_of=None):
         """Return each measure in thousands of kronor."""
@@ -125,7 +130,7 @@ class NewYear(Story):
             self.seen |= {(address, measure) for address, measure in compared if year == 2017}
 
     def list_differences(self):
-        faults = statements.closing(self.session, 2017).faults
+        faults = statements.build_closing_statements(self.session, 2017).faults
         return [int(fault.key.split(":")[-1]) // KR for fault in faults if fault.rule == "PAID"]
 
 
@@ -196,8 +201,8 @@ def check_earlier_days(story):
     db_session = story.session
     assert story.amounts(2018, date(2018, 1, 31))[1] == 150
     assert story.amounts(2017, date(2017, 8, 31))[:7] == (150, 150, 0, 100, 100, 40, 60)
-    interim = statements.statements(db_session, PaperKind.INTERIM, 2017)
-    annual = statements.statements(db_session, PaperKind.ANNUAL, 2017)
+    interim = statements.build_statements(db_session, PaperKind.INTERIM, 2017)
+    annual = statements.build_statements(db_session, PaperKind.ANNUAL, 2017)
     participants = [int(paper.fields["deltagare"].value) for paper in (interim, annual)]
     assert participants[0] < participants[1]
 

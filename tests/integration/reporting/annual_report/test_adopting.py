@@ -163,10 +163,10 @@ def test_rule_dec_a_version_that_the_board_never_had_is_not_adopted_by_itself(
 def test_rule_f18_the_plans_paragraph_adopts_the_budget_that_it_printed(
     office, db_session, world, director
 ):
-    row = drafting.begin(db_session, actor=director, year=2018)
+    row = drafting.create_draft(db_session, actor=director, year=2018)
     amounts = {BudgetItem(STATE): (100_000_000,) * 3}
-    version = drafting.locked(db_session, 2018).version_id
-    drafting.write(db_session, actor=director, row=row, version=version, amounts=amounts)
+    version = drafting.lock_budget_year(db_session, 2018).version_id
+    drafting.save_draft(db_session, actor=director, row=row, version=version, amounts=amounts)
     found = make.written(db_session, world, PaperKind.PLAN, 2018)
     at = {"actor": director, "document_id": found.id}
     adopting.freeze(db_session, **at)
@@ -179,7 +179,7 @@ def test_rule_f18_the_plans_paragraph_adopts_the_budget_that_it_printed(
     meeting = agenda_queries.get_meeting_on(db_session, found.meeting_on)
     assert len(agenda_queries.list_budget_item_ids(db_session, meeting)) == 1  # rule F19
     make.decide(db_session, found)
-    assert budgets.plan(db_session, 2018).adopted
+    assert budgets.find_plan(db_session, 2018).adopted
     assert calendar.find_duty_done(db_session, 2017, DutyKind.BUDGET) is not None
     page = office.get(found.path).words
     assert "PDF för arkivet" in page

@@ -7,7 +7,7 @@ from datetime import date
 from app.finance.books import queries as book_queries
 from app.finance.books import services as books
 from app.finance.books.domain import AccountChart
-from app.finance.books.domain.outcome import Belonging
+from app.finance.books.domain.outcome import LinePlacement
 from app.finance.statements import queries as statements
 from app.finance.statements.domain import PaperKind, checks
 from app.funding.figures.domain.exhibits import iter_tables
@@ -49,26 +49,28 @@ def test_tkr_is_frozen_with_the_document_and_inherited(
 
 
 def use_book(session, actor, content, ends_on, places=None):
-    book = books.add(session, actor=actor, brought=books.read("bok.se", content))
+    book = books.add_book(session, actor=actor, upload=books.parse_upload("bok.se", content))
     period = books.Period(ends_on, AccountChart.BAS, "")
-    books.confirm(session, actor=actor, book=book, version=book.version_id, period=period)
+    books.confirm_period(session, actor=actor, book=book, version=book.version_id, period=period)
     if book.new:
-        places = book_queries.suggestions(session, book) | places
-        books.place(session, actor=actor, book=book, version=book.version_id, places=places)
-    books.use(session, actor=actor, book=book, version=book.version_id)
+        places = book_queries.suggest_placements(session, book) | places
+        books.place_accounts(
+            session, actor=actor, book=book, version=book.version_id, places=places
+        )
+    books.use_book(session, actor=actor, book=book, version=book.version_id)
     return book
 
 
 def test_a_fund_among_the_receivables_is_pointed_out_until_somebody_has_chosen(
     office, db_session, director
 ):
-    old_places = {"1820": Belonging("other_receivables"), "8321": Belonging("fin_income")}
+    old_places = {"1820": LinePlacement("other_receivables"), "8321": LinePlacement("fin_income")}
     book = use_book(db_session, director, sie(WITH_FUND), date(2016, 12, 31), old_places)
     book.places_reviewed = False  # as the migration leaves it
     db_session.commit()
     address = f"{book.place}/konton"
 
-    closing = statements.closing(db_session, 2016)
+    closing = statements.build_closing_statements(db_session, 2016)
     assert checks.Cells(closing.tables).value("balance_sheet.receivables") == 53_000
     assert [(fault.key, fault.stops) for fault in closing.faults] == [
         (f"PLACE:{address}:1820,8321", False)
@@ -77,10 +79,10 @@ def test_a_fund_among_the_receivables_is_pointed_out_until_somebody_has_chosen(
     assert "Förslag: ”Kortfristiga placeringar”" in page.words
 
     office.post(address, data=page.form() | {"rad-8321": "unrealised_gains"})
-    assert statements.closing(db_session, 2016).faults == ()
+    assert statements.build_closing_statements(db_session, 2016).faults == ()
     later = use_book(db_session, director, sie(WITH_FUND, year=2017), date(2017, 1, 31))
-    assert book_queries.read_places(db_session, later)["1820"].line == "other_receivables"
-    assert book_queries.list_better_places(db_session, later) == []
+    assert book_queries.load_placements(db_session, later)["1820"].line == "other_receivables"
+    assert book_queries.list_placement_suggestions(db_session, later) == []
 
     line, section = (
         office.get(f"/bokforing/2016/rader/{key}") for key in ("rad-fin_income", "fin_income")

@@ -222,26 +222,28 @@ def book(session, office):
         '#KONTO 5010 "Lokalhyra"\n#UB 0 1930 200\n#RES 0 3010 -1000\n#RES 0 4010 600\n'
         "#RES 0 5010 200\n"
     )
-    row = bookkeeping.add(session, actor=office, brought=bookkeeping.read("a.se", sie.encode()))
+    row = bookkeeping.add_book(
+        session, actor=office, upload=bookkeeping.parse_upload("a.se", sie.encode())
+    )
     which = {"actor": office, "book": row}
     period = bookkeeping.Period(date(2016, 12, 31), AccountChart.BAS, row.dimension)
-    bookkeeping.confirm(session, version=row.version_id, period=period, **which)
-    bookkeeping.place(
-        session, version=row.version_id, places=books.suggestions(session, row), **which
+    bookkeeping.confirm_period(session, version=row.version_id, period=period, **which)
+    bookkeeping.place_accounts(
+        session, version=row.version_id, places=books.suggest_placements(session, row), **which
     )
-    bookkeeping.use(session, version=row.version_id, **which)
+    bookkeeping.use_book(session, version=row.version_id, **which)
 
 
 def adopt_budget(session, office):
-    row = services.begin(session, actor=office, year=2016)
+    row = services.create_draft(session, actor=office, year=2016)
     which = {"actor": office, "row": row}
-    year = services.locked(session, 2016)
-    services.write(
+    year = services.lock_budget_year(session, 2016)
+    services.save_draft(
         session, amounts={BudgetItem("rent"): (80_000, 0, 0)}, version=year.version_id, **which
     )
     session.flush()
     decided = {"day": date(2015, 11, 20), "reference": "§ 45"}
-    adopting.enter_decision(session, version=year.version_id, **decided, **which)
+    adopting.record_external_adoption(session, version=year.version_id, **decided, **which)
 
 
 def test_results_come_from_reports_surveys_and_books_and_stay_once_final(

@@ -29,7 +29,7 @@ def post(client, path, **fields):
 def test_every_krona_of_the_books_is_on_one_row_of_each_part_for_scb(db_session, client, office):
     assert "Årets bokföring är inte inläst" in client.get(SCB).words
     keep_books(db_session, office, today())
-    outcome = books.outcome(db_session, 2016)
+    outcome = books.find_outcome(db_session, 2016)
     values = queries.export(db_session, "scb", 2016).values
 
     def ore(keys):

@@ -41,9 +41,9 @@ def words(client, path):
 
 
 def read_in(session, office, text, ends_on):
-    book = books.add(session, actor=office, brought=books.read("ny.se", text.encode()))
+    book = books.add_book(session, actor=office, upload=books.parse_upload("ny.se", text.encode()))
     period = books.Period(ends_on, AccountChart.BAS, "")
-    books.confirm(session, actor=office, book=book, version=book.version_id, period=period)
+    books.confirm_period(session, actor=office, book=book, version=book.version_id, period=period)
     return book
 
 
@@ -91,7 +91,7 @@ def test_not_ours_is_noted_once_and_can_be_taken_back(client, sign_in, db_sessio
 
     done = {"year": 2017, "kind": DutyKind.ANNUAL_REPORT, "done_on": date(2017, 2, 1)}
     duties.mark_duty(db_session, actor=office, reference="§ 4", **done)
-    services.begin(db_session, actor=office, year=2018)
+    services.create_draft(db_session, actor=office, year=2018)
     client.post("/aret/2016/galler-inte/arsredovisning/angra")
     assert calendar.list_duties(db_session, 2017)[0].reference == "§ 4"
     page = client.post("/aret/2018/galler-inte/plan", follow_redirects=True)
@@ -126,7 +126,7 @@ def test_the_auditor_reads_balances_and_payments_and_gets_them_as_excel(client, 
 @pytest.mark.both_databases
 @pytest.mark.usefixtures("last_year")
 def test_each_kind_of_document_gets_its_tables_and_fields(db_session, office):
-    annual = statements.statements(db_session, PaperKind.ANNUAL, 2016)
+    annual = statements.build_statements(db_session, PaperKind.ANNUAL, 2016)
     assert tuple(annual.exhibits) == EXHIBITS[PaperKind.ANNUAL]
     assert (annual.faults, plain(annual.fields["resultat"].value)) == ((), "1 000 kr")
     assert [one.text.partition(", så")[0] for one in annual.lacks] == [
@@ -134,26 +134,31 @@ def test_each_kind_of_document_gets_its_tables_and_fields(db_session, office):
         "Fyren 2016 saknar godkänd rapport för hela 2016",
     ]
 
-    plan = statements.statements(db_session, PaperKind.PLAN, 2016)
+    plan = statements.build_statements(db_session, PaperKind.PLAN, 2016)
     assert plain(plan.fields["budget.insatser"].value) == "1 000 000 kr"
     assert printed(plan.tables, "planned.total") == ["1 000 000", "0", "0"]
-    assert [one.stops for one in statements.statements(db_session, PaperKind.PLAN, 2018).lacks] == [
+    assert [
+        one.stops for one in statements.build_statements(db_session, PaperKind.PLAN, 2018).lacks
+    ] == [
         True,
         False,
     ]
 
-    assert statements.statements(db_session, PaperKind.INTERIM, 2017).fields["period"].value is None
+    assert (
+        statements.build_statements(db_session, PaperKind.INTERIM, 2017).fields["period"].value
+        is None
+    )
     part = "#FLAGGA 0\n#IB 0 1930 900\n#IB 0 2067 -900\n"
     part += "#UB 0 1930 950\n#UB 0 2067 -900\n#RES 0 3980 -50"
     book = read_in(db_session, office, part, date(2017, 1, 31))
-    books.use(db_session, actor=office, book=book, version=book.version_id)
-    interim = statements.statements(db_session, PaperKind.INTERIM, 2017)
+    books.use_book(db_session, actor=office, book=book, version=book.version_id)
+    interim = statements.build_statements(db_session, PaperKind.INTERIM, 2017)
     assert interim.fields["period"].value == "1 januari–31 januari 2017"
     assert printed(interim.tables, "operating.result") == ["50", "1 000"]
     assert {one.rule for one in interim.faults} == {"ADD", "BOOKS"}
 
     bench_figures.adopt_budget(db_session, office, 2017, [])
-    foreseen = statements.statements(db_session, PaperKind.INTERIM, 2017)
+    foreseen = statements.build_statements(db_session, PaperKind.INTERIM, 2017)
     assert plain(foreseen.fields["prognos.intakter"].value) == "4 571 000 kr"
 
 
@@ -196,7 +201,7 @@ def test_a_signed_report_leads_the_auditor_on_and_binds_next_years_column(
     year_documents.book(db_session, world, costs=900_500)
     part = "#FLAGGA 0\n#UB 0 1930 50\n#RES 0 3010 -50"
     book = read_in(db_session, office, part, date(2017, 1, 31))
-    books.use(db_session, actor=office, book=book, version=book.version_id)
+    books.use_book(db_session, actor=office, book=book, version=book.version_id)
     said = words(client, "/aret/2017/bokslut")
     assert (
         "är nu 900 500 kr, men i den undertecknade årsredovisningen för 2016 står 900 000" in said
@@ -211,7 +216,7 @@ def test_rule_last_the_books_of_a_locked_report_stay_and_are_missed_if_gone(
     world = create_world(db_session)
     year_documents.frozen(db_session, world)
     year_documents.book(db_session, world, month=8)
-    part, whole = booked.books(db_session)
+    part, whole = booked.list_books(db_session)
     sign_in(client, world.director)
 
     def withdraw(book):
@@ -229,5 +234,5 @@ def test_books_that_end_in_december_are_no_whole_year(db_session, clock):
     world = create_world(db_session)
     year_documents.book(db_session, world, 2015)
     year_documents.book(db_session, world, day=20)
-    (table,) = statements.closing(db_session, 2016).exhibits["income_statement"]
+    (table,) = statements.build_closing_statements(db_session, 2016).exhibits["income_statement"]
     assert table.columns[-2:] == ("1 jan–20 dec 2016", "Helår 2015")

@@ -148,7 +148,7 @@ def test_a_members_answers_in_the_samrad(db_session, office, world, director):
     form = office.get("/budget/2018/1/andra").form() | {"individual-0": "5 000 000"}
     office.post("/budget/2018/1/andra", data=form)
     emails = {member.id: "kansli@medlem.example" for member in world.members}
-    consultation = consulting.send_out(
+    consultation = consulting.send_proposal(
         db_session, actor=director, year=2018, due_on=date(2017, 3, 1), message="", emails=emails
     )
     view, other = consultation.views[:2]
@@ -159,8 +159,8 @@ def test_a_members_answers_in_the_samrad(db_session, office, world, director):
         (other, "Det gäller", "Siv"),
     ):
         answer = Answer(Stance.REMARKS, text, name, date(2017, 2, 15))
-        consulting.answer(
-            db_session, actor=None, view=member, version=member.version_id, said=answer
+        consulting.save_answer(
+            db_session, actor=None, view=member, version=member.version_id, answer=answer
         )
         records.append(find_last_record(db_session))
 

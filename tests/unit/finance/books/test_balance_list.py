@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 import xlsxwriter
 
-from app.finance.books.documents import read
+from app.finance.books.documents import parse_books_file
 from tests.factories.books import BUREAU, DATA
 from tests.factories.office_xml import excel_file
 
@@ -39,7 +39,10 @@ def zipped(name: str, content: bytes) -> bytes:
 
 @pytest.mark.parametrize("name", ["saldolista-2024.csv", "saldolista-2024.xlsx"])
 def test_a_list_gives_the_same_year_as_the_sie_file(name):
-    found, own = read((DATA / name).read_bytes()), read((DATA / BUREAU).read_bytes()).years[0]
+    found, own = (
+        parse_books_file((DATA / name).read_bytes()),
+        parse_books_file((DATA / BUREAU).read_bytes()).years[0],
+    )
     own.parts = {}
 
     assert (found.years, found.unread) == ({0: own}, [])
@@ -73,13 +76,13 @@ def test_a_list_gives_the_same_year_as_the_sie_file(name):
     ],
 )  # fmt: skip
 def test_the_same_balances_are_read_however_they_are_printed(text):
-    assert read(text.encode()).years[0].amounts == AMOUNTS
+    assert parse_books_file(text.encode()).years[0].amounts == AMOUNTS
 
 
 def test_sheets_with_other_accounts_are_one_list_and_a_copy_is_left():
     head, *rows = PLAIN.splitlines()
     sheets = {"Info": "Hej", "Tom": head, "Balans": "\n".join([head, *rows[:2]])}
-    found = read(workbook(**sheets, Resultat="\n".join([head, *rows[2:]]), Kopia=PLAIN))
+    found = parse_books_file(workbook(**sheets, Resultat="\n".join([head, *rows[2:]]), Kopia=PLAIN))
 
     assert found.years[0].amounts == AMOUNTS
     assert [text.split(",")[0] for text in found.unread] == [
@@ -91,13 +94,13 @@ def test_a_column_of_projects_gives_objects_with_or_without_a_row_for_the_accoun
     rows = PLAIN.replace("Saldo", "Saldo;Projekt") + "4010;;400;11 Steget\n4010;;300;Arena"
 
     for text in (rows, rows.replace("4010;Insatser;700\n", "")):
-        found = read(text.encode())
+        found = parse_books_file(text.encode())
         assert found.years[0].amounts == AMOUNTS
         assert found.years[0].parts == {"6:11": {"4010": 40_000}, "6:Arena": {"4010": 30_000}}
 
 
 def test_a_kommuns_rows_for_each_part_of_an_account_are_added():
-    found = read(
+    found = parse_books_file(
         b"Verksamhet;Konto;Konto (T);Projekt;Utfall ack\n1;1930;Bank;;-600\n"
         b"1;4538;Bidrag;Arena;100\n2;4538;Bidrag;Arena;200\n2;4538;Bidrag;;300"
     )
@@ -107,13 +110,13 @@ def test_a_kommuns_rows_for_each_part_of_an_account_are_added():
 
 
 def test_columns_called_by_years_give_the_year_before_too():
-    found = read(b"Konto;2015;2016\n1930;5;9\n3980;-5;-9")
+    found = parse_books_file(b"Konto;2015;2016\n1930;5;9\n3980;-5;-9")
 
     assert [one.results for one in found.years.values()] == [{"3980": -900}, {"3980": -500}]
 
 
 def test_what_a_month_opened_with_is_no_opening_balance():
-    assert not read(b"Konto;Ing saldo;Saldo\n1930;5;9\n3980;-5;-9").years[0].opening
+    assert not parse_books_file(b"Konto;Ing saldo;Saldo\n1930;5;9\n3980;-5;-9").years[0].opening
 
 
 @pytest.mark.parametrize(
@@ -131,7 +134,7 @@ def test_what_a_month_opened_with_is_no_opening_balance():
     ],
 )
 def test_the_period_is_read_from_the_title(title, day):
-    assert read(f"{title}\n{PLAIN}".encode()).covers_to_on == day
+    assert parse_books_file(f"{title}\n{PLAIN}".encode()).covers_to_on == day
 
 
 @pytest.mark.parametrize(
@@ -164,11 +167,11 @@ def test_a_refusal_names_the_row_and_the_cause(refusal, content, told):
 def test_a_month_of_last_year_is_not_last_year():
     text = "Bokslut 2016\nKonto;Ackumulerat;Period fg år\n1930;9;1\n3980;-9;-1"
 
-    assert [*read(text.encode()).years] == [0]
+    assert [*parse_books_file(text.encode()).years] == [0]
 
 
 def test_a_row_is_a_sum_by_its_amount_and_every_sum_is_named():
-    parsed = read(
+    parsed = parse_books_file(
         "Konto;Namn;Saldo\n1930;Bank;300\n3980;Bidrag;-1000\n4010;Insatser;450\n"
         "4020;Total rehabilitering;250\n4999;Summa insatser;700\n;Summa kostnader;700\n"
         "8999;Beräknat resultat;300".encode()
@@ -198,7 +201,7 @@ def test_a_row_is_a_sum_by_its_amount_and_every_sum_is_named():
     ],
 )
 def test_the_amounts_decide_what_is_a_sum_whatever_it_is_called(rows, accounts):
-    parsed = read(PLAIN.replace("4010;Insatser;700", rows).encode())
+    parsed = parse_books_file(PLAIN.replace("4010;Insatser;700", rows).encode())
 
     assert parsed.years[0].amounts == AMOUNTS | accounts
     assert len(parsed.passed_over) == rows.count("\n") + 1 - len(accounts)
@@ -210,14 +213,14 @@ def test_a_scaled_balance_is_read_in_kronor_and_a_hidden_row_is_pointed_out():
         sheet.write_column("B2", [1_400.1, -1_400.1], thousands)
         sheet.set_row(2, options={"hidden": True})
 
-    parsed = read(excel_file([["Konto", "Saldo"], [1930], [3980]], change))
+    parsed = parse_books_file(excel_file([["Konto", "Saldo"], [1930], [3980]], change))
 
     assert parsed.years[0].amounts == {"1930": 140_010, "3980": -140_010}
     assert any("rad 3 dold" in remark for remark in parsed.remarks)
 
 
 def test_a_column_and_rows_that_are_not_read_are_listed_with_their_amounts():
-    parsed = read(
+    parsed = parse_books_file(
         "Konto;Namn;IB;Förändring;Saldo;Budget\nTillgångar\n1930;Bank;5;4;9\n;Summa bank;5;4;9\n"
         ";Summa handkassa;;;250\n2067;Kapital;-5;;-5\n3980;Bidrag;;-4;-4;-7\nEj avstämt".encode()
     )
@@ -233,7 +236,7 @@ def test_a_column_and_rows_that_are_not_read_are_listed_with_their_amounts():
 def test_two_accounts_called_totals_are_read_although_they_cancel():
     rows = "6310;Totalförsäkring;350\n3990;Totalentreprenad, ersättning;-350"
 
-    assert read(f"{PLAIN}{rows}".encode()).years[0].amounts == AMOUNTS | {
+    assert parse_books_file(f"{PLAIN}{rows}".encode()).years[0].amounts == AMOUNTS | {
         "6310": 350_00,
         "3990": -350_00,
     }

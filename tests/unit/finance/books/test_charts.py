@@ -3,10 +3,10 @@
 import pytest
 
 from app.finance.books.domain import AccountChart, charts
-from app.finance.books.domain.lines import all_lines, member_line
-from app.finance.books.domain.parsed import Balances, ParsedFile, is_balance
+from app.finance.books.domain.lines import all_lines, build_member_line
+from app.finance.books.domain.parsed import Balances, ParsedFile, is_balance_account
 
-LINES = all_lines([member_line(1, "Region Norr"), member_line(2, "Norsjö kommun")])
+LINES = all_lines([build_member_line(1, "Region Norr"), build_member_line(2, "Norsjö kommun")])
 # The account in Kommun-Bas and in BAS, its name, the sign of its balance, and its line.
 ACCOUNTS = [
     ("1220", "1220", "Inventarier", 1, "acquisition"),
@@ -57,8 +57,10 @@ COLUMNS = {AccountChart.KOMMUN_BAS: 0, AccountChart.BAS: 1}
 def ledger_of(chart, rows=ACCOUNTS, *, declared="", named=True):
     amounts = {row[COLUMNS[chart]]: row[3] * 100 for row in rows}
     year = Balances(
-        closing={account: ore for account, ore in amounts.items() if is_balance(account)},
-        results={account: ore for account, ore in amounts.items() if not is_balance(account)},
+        closing={account: ore for account, ore in amounts.items() if is_balance_account(account)},
+        results={
+            account: ore for account, ore in amounts.items() if not is_balance_account(account)
+        },
     )
     names = {row[COLUMNS[chart]]: row[2] for row in rows if named}
     return ParsedFile("SIE 4", chart=declared, names=names, years={0: year})
@@ -68,23 +70,23 @@ def ledger_of(chart, rows=ACCOUNTS, *, declared="", named=True):
 def test_every_account_is_offered_its_line(chart):
     parsed = ledger_of(chart)
     expected = {row[COLUMNS[chart]]: row[4] for row in ACCOUNTS}
-    assert {key: charts.suggested_line(parsed, chart, key, LINES) for key in expected} == expected
+    assert {key: charts.suggest_line(parsed, chart, key, LINES) for key in expected} == expected
 
 
 @pytest.mark.parametrize("chart", COLUMNS)
 @pytest.mark.parametrize("declared", ["", "EUBAS97", "BAS2010"])
 @pytest.mark.parametrize("named", [True, False])
 def test_the_accounts_tell_the_chart_whatever_the_file_calls_it(chart, declared, named):
-    assert charts.chart_of(ledger_of(chart, declared=declared, named=named)) is chart
+    assert charts.detect_chart(ledger_of(chart, declared=declared, named=named)) is chart
 
 
 def test_contributions_on_an_unusual_account_do_not_decide_the_chart():
     rows = [row for row in ACCOUNTS if row[4] in {"staff", "rent"}]
     rows.append(("3980", "3510", "Driftbidrag", -1, ""))
-    assert [charts.chart_of(ledger_of(chart, rows)) for chart in COLUMNS] == [*COLUMNS]
+    assert [charts.detect_chart(ledger_of(chart, rows)) for chart in COLUMNS] == [*COLUMNS]
 
 
 def test_a_file_shares_its_accounts_only_with_one_that_names_them_alike():
     bas, kommun_bas = ledger_of(AccountChart.BAS), ledger_of(AccountChart.KOMMUN_BAS)
-    assert charts.share_accounts(bas, ledger_of(AccountChart.BAS, ACCOUNTS[5:]))
-    assert not charts.share_accounts(bas, kommun_bas)
+    assert charts.shares_most_accounts(bas, ledger_of(AccountChart.BAS, ACCOUNTS[5:]))
+    assert not charts.shares_most_accounts(bas, kommun_bas)

@@ -4,14 +4,14 @@ from datetime import date
 
 import pytest
 
-from app.finance.books.documents import read
-from app.finance.books.domain import AccountChart, charts, showing
-from app.finance.books.domain.lines import all_lines, member_line
+from app.finance.books.documents import parse_books_file
+from app.finance.books.domain import AccountChart, book_tables, charts
+from app.finance.books.domain.lines import all_lines, build_member_line
 from app.finance.books.domain.outcome import (
-    Belonging,
+    BookMapping,
     BookOutcome,
     KeyFigures,
-    Placing,
+    LinePlacement,
     whole_kronor,
 )
 from app.finance.books.domain.parsed import Balances, ParsedFile
@@ -20,19 +20,19 @@ from app.kernel.core.money import sum_by_key
 from tests.factories.books import BUREAU, DATA, OPEN, printed_rows, rows_of, sie
 
 MEMBERS = ("Region Norrbotten", "Luleå kommun", "Piteå kommun", "Boden kommun", "Älvsbyns kommun")
-LINES = all_lines(member_line(number, name) for number, name in enumerate(MEMBERS))
+LINES = all_lines(build_member_line(number, name) for number, name in enumerate(MEMBERS))
 STEPS = build_funded_activity("Stegen", initiative_id=7)
 
 
 def outcome(
-    content: bytes, index: int = 0, chosen: dict[str, Belonging] | None = None
+    content: bytes, index: int = 0, chosen: dict[str, LinePlacement] | None = None
 ) -> BookOutcome:
     """Return a year as the suggestions place it."""
-    parsed = read(content)
-    chart, year = charts.chart_of(parsed), parsed.years[index]
-    keys = parsed.to_place(0, "6")
-    places = {key: Belonging(charts.suggested_line(parsed, chart, key, LINES)) for key in keys}
-    posts = Placing(places | (chosen or {}), LINES, parsed.names, "6").posts
+    parsed = parse_books_file(content)
+    chart, year = charts.detect_chart(parsed), parsed.years[index]
+    keys = parsed.list_keys_to_place(0, "6")
+    places = {key: LinePlacement(charts.suggest_line(parsed, chart, key, LINES)) for key in keys}
+    posts = BookMapping(places | (chosen or {}), LINES, parsed.names, "6").build_posts
     opening = BookOutcome(
         0, date.min, 0, compared=True, posts=posts(Balances(closing=year.opening))
     )
@@ -74,7 +74,7 @@ def test_the_suggestions_alone_give_the_printed_tables_of_2024():
 )
 def test_result_and_equity_are_the_same_however_the_year_is_closed(records):
     found = outcome(sie(records))
-    behind = showing.accounts(
+    behind = book_tables.build_accounts_table(
         "", [found], lambda one: one.line.key == "equity_brought", equity=True
     )
 
@@ -86,7 +86,7 @@ def test_an_object_takes_its_costs_to_its_line_and_initiative_and_leaves_its_inc
     parts = (
         "#OUB 0 4010 {6 a} 500\n#OUB 0 3980 {6 a} -80\n#OUB 0 4010 {6 b} 50\n#OUB 0 4010 {1 c} 9"
     )
-    found = outcome(sie(OPEN + parts), chosen={"6:a": Belonging("structural", STEPS)})
+    found = outcome(sie(OPEN + parts), chosen={"6:a": LinePlacement("structural", STEPS)})
 
     assert [found.lines[key] for key in ("state", "structural", "individual")] == [
         100_000,
@@ -102,7 +102,7 @@ def test_an_object_takes_its_costs_to_its_line_and_initiative_and_leaves_its_inc
 def test_a_projects_salaries_are_both_staff_costs_and_its_cost():
     records = OPEN.replace("4010 700.00", "4010 200\n#RES 0 7010 500")
     parts = "#OUB 0 4010 {6 a} 200\n#OUB 0 7010 {6 a} 300\n#OUB 0 7010 {6 b} 40"
-    chosen = {"6:a": Belonging("structural", STEPS), "6:b": Belonging("board")}
+    chosen = {"6:a": LinePlacement("structural", STEPS), "6:b": LinePlacement("board")}
 
     books = outcome(sie(records + parts), chosen=chosen)
 
@@ -136,18 +136,24 @@ def test_rule_place_an_account_without_a_place_meets_no_line():
     ],
 )
 def test_a_name_says_more_than_a_number_within_its_section(record, key, line):
-    assert charts.suggested_line(read(sie(OPEN + record)), AccountChart.BAS, key, LINES) == line
+    assert (
+        charts.suggest_line(parse_books_file(sie(OPEN + record)), AccountChart.BAS, key, LINES)
+        == line
+    )
 
 
 def test_a_chart_without_a_name_is_known_by_its_contributions():
-    assert charts.chart_of(read(sie(OPEN.replace("3980", "3511")))) is AccountChart.KOMMUN_BAS
+    assert (
+        charts.detect_chart(parse_books_file(sie(OPEN.replace("3980", "3511"))))
+        is AccountChart.KOMMUN_BAS
+    )
 
 
 def test_an_initiative_is_suggested_only_when_one_is_meant():
     known = {1: "Steget", 2: "Steget fram", 3: "Arena"}
     names = ("STEGET FRAM", "Projekt Arena", "Steget fram 2", "")
 
-    assert [charts.suggested_initiative(name, known) for name in names] == [2, 3, None, None]
+    assert [charts.suggest_initiative(name, known) for name in names] == [2, 3, None, None]
 
 
 def test_kronor_are_rounded_from_ore_away_from_nothing():
@@ -159,4 +165,4 @@ def test_kronor_are_rounded_from_ore_away_from_nothing():
 def test_a_kommuns_koncernkonto_is_suggested_as_cash():
     parsed = ParsedFile("SIE 4", names={"1685": "Avräkning koncernkonto"})
 
-    assert charts.suggested_line(parsed, AccountChart.KOMMUN_BAS, "1685", LINES) == "cash"
+    assert charts.suggest_line(parsed, AccountChart.KOMMUN_BAS, "1685", LINES) == "cash"

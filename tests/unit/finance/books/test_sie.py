@@ -5,12 +5,12 @@ from datetime import date
 
 import pytest
 
-from app.finance.books.documents import read
+from app.finance.books.documents import parse_books_file
 from app.finance.books.domain import checks
 from app.finance.books.domain.checks import YearBalance
 from tests.factories.books import BUREAU, CHART, DATA, OPEN, sie
 
-PLAIN = read(sie())
+PLAIN = parse_books_file(sie())
 PROJECT = '#DIM 6 Projekt\n#OBJEKT 6 "1" Vägen vidare\n'
 VOUCHER = """#VER A 1 20160315 "Rekvisition"
 {
@@ -40,7 +40,7 @@ VOUCHER = """#VER A 1 20160315 "Rekvisition"
     ],
 )
 def test_the_same_books_are_read_however_they_are_written(content):
-    found = read(content)
+    found = parse_books_file(content)
 
     assert (found.years, found.names) == (PLAIN.years, PLAIN.names)
     assert found.years[0].results == {"3980": -100_000, "4010": 70_000}
@@ -48,7 +48,7 @@ def test_the_same_books_are_read_however_they_are_written(content):
 
 
 def test_what_a_file_says_of_itself_is_read_and_the_unknown_is_counted():
-    found = read(
+    found = parse_books_file(
         b'#FLAGGA 0\n#FNAMN Norra f\x94rbundet\n#PROGRAM "Bok \\"ett\\"" 2\n#ORGNR\n#GEN 2017\n'
         b"#VALUTA SEK\n#VALUTA EUR\n#NYHET 1\n#NYHET 2\nlos text\n#KONTO 4010 19121212-1212"
         + OPEN.encode()
@@ -57,14 +57,18 @@ def test_what_a_file_says_of_itself_is_read_and_the_unknown_is_counted():
     assert (found.form, found.company, found.program) == ("SIE 1", "Norra förbundet", 'Bok "ett" 2')
     assert found.skipped == {"#NYHET": 2, "Rader utan #": 1}
     assert found.remarks == ["Filens valuta är EUR, inte kronor."]
-    assert (found.organisation_number, found.made_on, checks.likely_end(found)) == ("", None, None)
+    assert (found.organisation_number, found.made_on, checks.estimate_end_date(found)) == (
+        "",
+        None,
+        None,
+    )
     assert "1212" not in found.names["4010"]
 
 
 def test_accounts_are_text_of_any_length():
-    found = read(sie(OPEN.replace("4010", "04010A").replace("1930", "193")))
+    found = parse_books_file(sie(OPEN.replace("4010", "04010A").replace("1930", "193")))
 
-    assert found.to_place() == ["04010A", "193", "2067", "3980"]
+    assert found.list_keys_to_place() == ["04010A", "193", "2067", "3980"]
 
 
 @pytest.mark.parametrize(
@@ -79,29 +83,33 @@ def test_accounts_are_text_of_any_length():
     ],
 )
 def test_an_object_is_a_part_of_its_account_and_is_counted_once(records):
-    found = read(sie(f"{PROJECT}{OPEN}{records}\n"))
+    found = parse_books_file(sie(f"{PROJECT}{OPEN}{records}\n"))
 
     assert found.years[0].parts == {"6:1": {"4010": 50_000}}
-    assert (found.years[0].results["4010"], found.called("6:1")) == (70_000, "1 Vägen vidare")
+    assert (found.years[0].results["4010"], found.format_label("6:1")) == (70_000, "1 Vägen vidare")
     assert not found.remarks
 
 
 def test_objects_of_two_dimensions_are_kept_apart():
-    found = read(sie(OPEN + '#UNDERDIM 21 "Del" 1\n#PSALDO 0 201601 4010 {1 a 21 b 6 c} 500'))
+    found = parse_books_file(
+        sie(OPEN + '#UNDERDIM 21 "Del" 1\n#PSALDO 0 201601 4010 {1 a 21 b 6 c} 500')
+    )
 
     assert list(found.used_dimensions().values()) == ["Projekt", "Del", "Kostnadsställe"]
-    assert found.to_place(0, "21")[4:] == ["21:b"]
+    assert found.list_keys_to_place(0, "21")[4:] == ["21:b"]
 
 
 def test_type_2_has_no_objects():
-    found = read(sie(OPEN + "#PSALDO 0 201601 4010 {6 1} 500").replace(b"TYP 4", b"TYP 2"))
+    found = parse_books_file(
+        sie(OPEN + "#PSALDO 0 201601 4010 {6 1} 500").replace(b"TYP 4", b"TYP 2")
+    )
 
     assert (found.years[0].parts, found.skipped) == ({}, {"#PSALDO med objekt": 1})
 
 
 def test_vouchers_that_do_not_give_the_balances_are_told_of_and_other_years_left():
     later = VOUCHER.replace("20160315", "20170105")
-    found = read(sie(OPEN + VOUCHER.replace("{} 200.00", "{} 1") + later))
+    found = parse_books_file(sie(OPEN + VOUCHER.replace("{} 200.00", "{} 1") + later))
 
     assert (found.vouchers, found.years[0].parts) == (2, {"6:1": {"4010": 50_000}})
     assert "konto 4010" in found.remarks[0]
@@ -118,7 +126,7 @@ def test_vouchers_that_do_not_give_the_balances_are_told_of_and_other_years_left
     ],
 )
 def test_the_day_that_the_books_reach_is_suggested(records, day):
-    assert checks.likely_end(read(sie(OPEN + records))) == day
+    assert checks.estimate_end_date(parse_books_file(sie(OPEN + records))) == day
 
 
 @pytest.mark.parametrize(
@@ -131,9 +139,9 @@ def test_the_day_that_the_books_reach_is_suggested(records, day):
     ],
 )
 def test_rule_books_a_year_balances_in_four_ways(records, standing):
-    found = read(sie(records))
+    found = parse_books_file(sie(records))
 
-    assert checks.standing(found.years[0]) is standing
+    assert checks.classify_balance(found.years[0]) is standing
     assert any("40\u00a0kr" in one for one in found.remarks) == (standing is YearBalance.UNMOVED)
 
 
@@ -146,10 +154,14 @@ def _summed(encoding: str) -> bytes:
 
 
 def test_a_checksum_holds_also_when_the_letters_have_been_recoded_or_destroyed():
-    assert read((DATA / BUREAU).read_bytes()).checksum == 2263581860
-    assert read(_summed("utf-8")).checksum == read(_summed("cp437")).checksum is not None
+    assert parse_books_file((DATA / BUREAU).read_bytes()).checksum == 2263581860
+    assert (
+        parse_books_file(_summed("utf-8")).checksum
+        == parse_books_file(_summed("cp437")).checksum
+        is not None
+    )
 
-    destroyed = read(_summed("cp437").decode(errors="replace").encode())
+    destroyed = parse_books_file(_summed("cp437").decode(errors="replace").encode())
     assert destroyed.checksum is None
     assert "felkodade" in destroyed.remarks[0]
 
@@ -191,36 +203,45 @@ def test_rule_books_a_refusal_names_cause_and_difference(refusal, content, told)
 def test_a_broken_financial_year_is_read_but_makes_no_book(refusal):
     content = sie().replace(b"20160101 20161231", b"20150701 20160630")
 
-    assert "2015-07-01–2016-06-30" in refusal(content, lambda one: checks.to_keep(read(one)))
-    assert checks.to_keep(read(content.replace(b"20160630", b"20161231"))).years[0].results
+    assert "2015-07-01–2016-06-30" in refusal(
+        content, lambda one: checks.trim_for_storage(parse_books_file(one))
+    )
+    assert (
+        checks.trim_for_storage(parse_books_file(content.replace(b"20160630", b"20161231")))
+        .years[0]
+        .results
+    )
 
 
 def test_a_year_before_is_kept_only_when_it_is_sound():
     before = OPEN.replace(" 0 ", " -1 ")
-    broken = read(sie(OPEN + before.replace("700", "7")))
+    broken = parse_books_file(sie(OPEN + before.replace("700", "7")))
 
-    assert list(checks.to_keep(read(sie(OPEN + before))).years) == [0, -1]
-    assert list(checks.to_keep(broken).years) == [0]
+    assert list(checks.trim_for_storage(parse_books_file(sie(OPEN + before))).years) == [0, -1]
+    assert list(checks.trim_for_storage(broken).years) == [0]
     assert "Föregående år" in broken.remarks[0]
 
 
 def test_a_file_that_ends_before_its_results_and_balances_by_chance_is_told_of():
-    assert "varken intäkter" in read(sie("#IB 0 1930 5\n#UB 0 1930 5")).remarks[0]
+    assert "varken intäkter" in parse_books_file(sie("#IB 0 1930 5\n#UB 0 1930 5")).remarks[0]
 
 
 def test_a_checksum_that_was_never_opened_is_left():
-    assert read(sie(OPEN + "#KSUMMA 1")).checksum is None
+    assert parse_books_file(sie(OPEN + "#KSUMMA 1")).checksum is None
 
 
 @pytest.mark.parametrize(("end", "remarks"), [("", 1), ("\n", 0)])
 def test_a_file_that_ends_within_a_projects_amount_is_remarked_on(end, remarks):
-    assert len(read(sie(f"{OPEN}#PSALDO 0 201606 4010 {{6 1}} 12{end}")).remarks) == remarks
+    assert (
+        len(parse_books_file(sie(f"{OPEN}#PSALDO 0 201606 4010 {{6 1}} 12{end}")).remarks)
+        == remarks
+    )
 
 
 def test_objects_are_chosen_for_each_dimension():
     vouchers = "#VER A 1 20160301 x\n{\n#TRANS 4010 {1 10 6 a} 400\n#TRANS 4010 {1 10 6 b} 300\n}"
 
-    parsed = read(
+    parsed = parse_books_file(
         sie(f"{OPEN}\n#PSALDO 0 201603 4010 {{1 10}} 650\n{vouchers}").replace(
             b"#SIETYP 1", b"#SIETYP 4"
         )
@@ -232,14 +253,17 @@ def test_objects_are_chosen_for_each_dimension():
 
 @pytest.mark.parametrize(("made_on", "proposed"), [("20160108", False), ("20160401", True)])
 def test_only_a_late_file_proposes_that_the_year_before_is_whole(made_on, proposed):
-    assert checks.propose_previous_year(read(sie(f"#GEN {made_on}{OPEN}"))) is proposed
+    assert (
+        checks.is_previous_year_likely_complete(parse_books_file(sie(f"#GEN {made_on}{OPEN}")))
+        is proposed
+    )
 
 
 def test_a_file_that_says_it_ends_in_november_speaks_against_a_whole_year():
-    parsed = read(sie("\n#OMFATTN 20161130\n#GEN 20170220" + OPEN))
+    parsed = parse_books_file(sie("\n#OMFATTN 20161130\n#GEN 20170220" + OPEN))
 
     doubts = [
-        list(checks.list_period_doubts(parsed, 0, day))
+        list(checks.list_period_warnings(parsed, 0, day))
         for day in (date(2016, 11, 30), date(2016, 12, 31))
     ]
 

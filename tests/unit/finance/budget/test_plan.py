@@ -6,14 +6,20 @@ from datetime import date
 
 import pytest
 
-from app.finance.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, all_lines, member_line
-from app.finance.budget.domain import pasting, weighing
+from app.finance.books.domain.lines import (
+    INDIVIDUAL,
+    STATE,
+    STRUCTURAL,
+    all_lines,
+    build_member_line,
+)
+from app.finance.budget.domain import analysis, pasting
 from app.finance.budget.domain import plan as rules
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
 from app.funding.ledger.domain.activities import build_funded_activity
 from app.kernel.core.errors import DomainError
 
-LINES = all_lines([member_line(4, "Älvby kommun")])
+LINES = all_lines([build_member_line(4, "Älvby kommun")])
 STEPS, FREE = (
     BudgetItem.of(build_funded_activity("Stegen", initiative_id=7)),
     BudgetItem(INDIVIDUAL),
@@ -47,12 +53,12 @@ def test_the_table_adds_up_with_financial_costs_taken_off():
 def test_next_year_begins_as_its_plan_and_an_initiative_ends_with_it():
     before = plan({BudgetItem("rent"): (1, 2, 3), STEPS: (30, 20, 10), FREE: (0, 5, 15)})
 
-    assert rules.rolled(before, 2027) == {
+    assert rules.roll_forward(before, 2027) == {
         BudgetItem("rent"): (2, 3, 3),
         STEPS: (20, 10, 0),
         FREE: (5, 15, 25),
     }
-    assert rules.rolled(plan({BudgetItem("rent"): (4, 0, 0)}), 2027) == {
+    assert rules.roll_forward(plan({BudgetItem("rent"): (4, 0, 0)}), 2027) == {
         BudgetItem("rent"): (4, 4, 4)
     }
 
@@ -64,7 +70,7 @@ def test_what_is_granted_is_taken_from_what_was_not_shared_out_and_counted_once(
     }
     planned[BudgetItem(STRUCTURAL)] = (500_00, 0, 0)
 
-    found = rules.with_granted(planned, {STEPS: (300_00, 149_50, 0)})
+    found = rules.apply_grants(planned, {STEPS: (300_00, 149_50, 0)})
 
     assert found == {
         STEPS: (300_00, 150_00, 50_00),
@@ -74,7 +80,7 @@ def test_what_is_granted_is_taken_from_what_was_not_shared_out_and_counted_once(
 
 
 def test_contributions_take_the_place_of_a_lump_sum_but_not_of_a_plan_that_differs():
-    found = rules.with_contributions(
+    found = rules.apply_contributions(
         {BudgetItem("contributions"): (8, 8, 9)}, {STATE: 5, "member-4": 5}
     )
 
@@ -96,11 +102,11 @@ def test_contributions_take_the_place_of_a_lump_sum_but_not_of_a_plan_that_diffe
 )
 def test_what_no_budget_has_is_refused(amounts, code):
     with pytest.raises(DomainError, match=code):
-        rules.check(amounts, rules.budgeted(LINES))
+        rules.require_valid_amounts(amounts, rules.filter_budget_lines(LINES))
 
 
 def read(text):
-    return pasting.read([line.split("\t") for line in text.split("\n")], 2026)
+    return pasting.parse_pasted_table([line.split("\t") for line in text.split("\n")], 2026)
 
 
 def pasted(text):
@@ -146,7 +152,7 @@ def test_what_cannot_be_read_is_named(text, code):
 
 
 def test_a_row_is_known_by_the_member_alone():
-    known = pasting.names([BudgetItem("member-4"), FREE], LINES)
+    known = pasting.map_items_by_name([BudgetItem("member-4"), FREE], LINES)
 
     assert known["älvby kommun"] == BudgetItem("member-4")
     assert known["individinriktade insatser"] == known["individinriktade insatser, ej fördelat"]
@@ -166,7 +172,9 @@ def test_a_row_is_known_by_the_member_alone():
 def test_a_row_with_another_sign_than_its_neighbours_is_named_and_put_on_the_other_side(text, odd):
     found = read(f"{text}\nBelopp i tkr")
 
-    assert {r.label: pasting.likely(r, [], LINES).line for r in found.rows if r.odd} == odd
+    assert {
+        r.label: pasting.guess_budget_item(r, [], LINES).line for r in found.rows if r.odd
+    } == odd
     assert len(found.remarks) == len(odd)
 
 
@@ -177,7 +185,7 @@ def test_a_row_of_an_unknown_name_gets_a_likely_place():
         "Insatser\nOrangeriet\t1\nLotsen\t1\nKostnader\nEkonomitjänst\t1\nÖvrigt\t1\nArena\t1"
     ).rows
 
-    assert [pasting.likely(one, [FREE, known], LINES) for one in rows] == [
+    assert [pasting.guess_budget_item(one, [FREE, known], LINES) for one in rows] == [
         BudgetItem("administration"),
         None,
         *map(BudgetItem, ("state", "contributions", "fin_income", "other_income")),
@@ -198,10 +206,12 @@ def test_rule_frame_what_nobody_applies_for_is_no_room_for_applications():
     )
 
     assert (draft.for_initiatives(), draft.frame()) == (1_200_00, 300_00)
-    over, lacking = (text for _, text in weighing.shortfalls(draft, granted))
+    over, lacking = (text for _, text in analysis.list_grant_warnings(draft, granted))
     assert ("ram är 300" in over, "ingen egen rad" in lacking) == (True, True)
     assert not [
-        *weighing.shortfalls(replace(draft, state=BudgetState.ADOPTED, reserved=()), granted)
+        *analysis.list_grant_warnings(
+            replace(draft, state=BudgetState.ADOPTED, reserved=()), granted
+        )
     ]
 
 
@@ -213,9 +223,10 @@ def test_plan_years_that_only_grants_have_filled_are_no_plan():
     draft = rules.BudgetPlan(1, 2026, 1, BudgetState.DRAFT, "", None, amounts, LINES)
 
     assert draft.planned_years == [2026]
-    assert rules.rolled(draft, 2027)[BudgetItem("rent")] == (70_00, 70_00, 70_00)
+    assert rules.roll_forward(draft, 2027)[BudgetItem("rent")] == (70_00, 70_00, 70_00)
     assert (
-        "Lotsen räknas som tillgängliga för ansökningar" in next(weighing.shortfalls(draft, {}))[1]
+        "Lotsen räknas som tillgängliga för ansökningar"
+        in next(analysis.list_grant_warnings(draft, {}))[1]
     )
 
 
@@ -226,7 +237,7 @@ def test_a_groups_own_row_is_not_counted_beside_its_parts():
     )
 
     assert [one.label for one in found.rows][2:6] == ["Kommunerna", "Arena", "Lotsen", "Löner"]
-    assert pasting.likely(found.rows[3], [], LINES) == FREE
+    assert pasting.guess_budget_item(found.rows[3], [], LINES) == FREE
     assert [one.split()[0] for one in found.remarks] == [
         "”Hyra”", "”Administration”", "”Insatser”", "Beloppen",
     ]  # fmt: skip
@@ -244,7 +255,7 @@ def test_a_groups_own_row_is_not_counted_beside_its_parts():
 def test_a_row_is_a_sum_only_when_its_amount_is_one(label):
     rows = [["Administration", "560 000"], [label, "4 500 000"], ["Summa", "5 060 000"]]
 
-    table = pasting.read(rows, 2026)
+    table = pasting.parse_pasted_table(rows, 2026)
 
     assert [row.amounts[0] for row in table.rows] == [560_000_00, 4_500_000_00]
     assert table.passed_over == ["”Summa” (5 060 000)"]
@@ -267,7 +278,7 @@ def test_a_result_and_closing_equity_are_sums_and_opening_equity_is_asked_about(
 
     assert table.passed_over[2:] == ["”Årets resultat” (73)", "”Utgående eget kapital” (483)"]
     assert table.rows[-1].label == "Ingående eget kapital"
-    assert pasting.likely(table.rows[-1], [], LINES) is None
+    assert pasting.guess_budget_item(table.rows[-1], [], LINES) is None
     assert table.unread == ["Rad 12: ”17”."]
 
 

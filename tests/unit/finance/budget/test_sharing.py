@@ -22,8 +22,8 @@ MEMBERS = [
 
 
 def split(kronor, *keys, basis=Basis.PER_CENT, members=MEMBERS):
-    read = {4 + at: sharing.read_key(key, basis) for at, key in enumerate(keys)}
-    shares = sharing.split(kronor * 100, members, basis, read)
+    read = {4 + at: sharing.parse_key(key, basis) for at, key in enumerate(keys)}
+    shares = sharing.split_contributions(kronor * 100, members, basis, read)
     return {member: ore // 100 for member, ore in shares.items()}
 
 
@@ -71,15 +71,15 @@ def test_rule_split_refuses_what_is_no_key(kronor, keys, members, code):
 def test_a_lone_kommun_needs_no_key_and_two_regions_do():
     assert split(400, members=MEMBERS[:4]) == {2: 200, 3: 100, 4: 100}
     other = Member(9, "Grannregionen", PartyType.REGION)
-    assert sharing.keyed([*MEMBERS[:4], other]) == [MEMBERS[2], other]
+    assert sharing.list_members_needing_key([*MEMBERS[:4], other]) == [MEMBERS[2], other]
 
 
 def test_keys_are_read_and_written_as_people_have_them():
-    assert sharing.read_key("74 402 invånare", Basis.INHABITANTS) == 74_402
-    assert sharing.key_words(100_000, Basis.PER_CENT, unit=False) == "10"
-    assert "invånare ger" in sharing.share_words(MEMBERS[3], 74_402, Basis.INHABITANTS)
+    assert sharing.parse_key("74 402 invånare", Basis.INHABITANTS) == 74_402
+    assert sharing.format_key(100_000, Basis.PER_CENT, unit=False) == "10"
+    assert "invånare ger" in sharing.describe_share(MEMBERS[3], 74_402, Basis.INHABITANTS)
     with pytest.raises(ParseError, match="Antal invånare"):
-        sharing.read_key("74 402", Basis.PER_CENT)
+        sharing.parse_key("74 402", Basis.PER_CENT)
 
 
 def test_parts_of_a_contribution_add_up_and_are_late_one_by_one():
@@ -87,7 +87,7 @@ def test_parts_of_a_contribution_add_up_and_are_late_one_by_one():
     today = date(2026, 5, 1)
     assert one.tag(today)[1] == "Inte begärt"
     for month in (2, 5, 8, 11):
-        one = replace(one, requests=(*one.requests, (date(2026, month, 1), one.part(4))))
+        one = replace(one, requests=(*one.requests, (date(2026, month, 1), one.next_instalment(4))))
 
     assert [ore for _, ore in one.requests] == [25_000, 25_000, 25_000, 25_300]
     tags = [replace(one, received=ore).tag(today)[1] for ore in (24_900, 25_000, 100_300)]

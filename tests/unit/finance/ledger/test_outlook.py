@@ -10,15 +10,19 @@ from app.finance.books.domain.lines import (
     STRUCTURAL,
     StatementSection,
     all_lines,
-    member_line,
+    build_member_line,
 )
 from app.finance.books.domain.outcome import find_purpose
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
-from app.finance.ledger.domain.outlook import OutlookColumn, build_outlook, hindsight
+from app.finance.ledger.domain.outlook import (
+    OutlookColumn,
+    build_outlook,
+    describe_forecast_accuracy,
+)
 from app.funding.ledger.domain import Entry, Ledger, Measure, Stage
 from app.funding.ledger.domain.activities import build_funded_activity, build_project_activity
 
-LINES = all_lines([member_line(4, "Älvby kommun")])
+LINES = all_lines([build_member_line(4, "Älvby kommun")])
 STEPS = BudgetItem.of(build_funded_activity("Stegen", initiative_id=7))
 AUTUMN, YEAR_END = date(2026, 8, 31), date(2026, 12, 31)
 PLAN = BudgetPlan(1, 2026, 1, BudgetState.ADOPTED, "§ 1", None, {}, LINES)
@@ -147,15 +151,17 @@ def test_last_years_forecast_is_judged_by_what_was_known_then(booked_to, outcome
     ]
     now = outlook([*known, *posts(STEPS, **outcome)], booked_to)
 
-    assert " ".join(hindsight(now, outlook(known, as_of=AUTUMN)).split()).endswith(told)
-    assert hindsight(now, outlook(known, as_of=date(2026, 1, 4))) == ""
+    assert " ".join(describe_forecast_accuracy(now, outlook(known, as_of=AUTUMN)).split()).endswith(
+        told
+    )
+    assert describe_forecast_accuracy(now, outlook(known, as_of=date(2026, 1, 4))) == ""
 
 
 def test_a_forecast_is_not_judged_until_its_year_is_booked():
     known = posts(STEPS, date(2026, 1, 5), granted=250)
     now = outlook([*known, *posts(STEPS, paid=3)])
 
-    assert hindsight(now, outlook(known, as_of=AUTUMN)) == ""
+    assert describe_forecast_accuracy(now, outlook(known, as_of=AUTUMN)) == ""
 
 
 def test_a_name_never_joins_two_activities_but_the_office_is_asked():

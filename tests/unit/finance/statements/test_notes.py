@@ -9,7 +9,7 @@ from io import BytesIO
 import openpyxl
 import pytest
 
-from app.finance.books.domain import showing
+from app.finance.books.domain import book_tables
 from app.finance.books.domain.outcome import AccountPost
 from app.finance.statements.domain import accounts, checks, fields, notes, thousands
 from app.funding.figures.documents import build_workbook
@@ -73,7 +73,7 @@ def test_placements_are_no_receivables_and_their_purchase_is_no_operation():
         "revaluation": 300_000,
         "total": 5_300_000,
     }
-    assert checks.added(TABLES) == []
+    assert checks.check_sums(TABLES) == []
 
 
 def test_the_balanskravsresultat_leaves_out_unrealised_gains():
@@ -83,7 +83,9 @@ def test_the_balanskravsresultat_leaves_out_unrealised_gains():
         "unrealised": -300_000,
         "total": -264_000,
     }
-    values = {field.name: plain(field.value or "") for field in fields.of_whole_year(TABLES)}
+    values = {
+        field.name: plain(field.value or "") for field in fields.build_annual_report_fields(TABLES)
+    }
     assert values["balanskravsresultat"] == "−264 000 kr"
     assert values["balanskravsresultat.i_fjol"] == "32 400 kr"
 
@@ -118,7 +120,7 @@ def test_sales_and_changes_of_value_reach_balanskrav_and_cash_flow(
     assert kronor(every, "balance_requirement")["total"] == adjusted
     assert (flows["operating"], flows["investing"]) == (operating, investing)
     assert "direct" not in flows
-    assert checks.added(every) == []
+    assert checks.check_sums(every) == []
 
 
 def test_a_change_of_value_is_not_guessed_onto_placements_beside_long_term_securities():
@@ -196,7 +198,9 @@ def test_a_part_of_a_year_has_no_notes_on_audit_or_cash_flow():
 def test_rule_add_stops_any_wrong_amount_in_the_new_tables():
     new_tables = [table for table in TABLES if table.key.startswith(("note_", "balance_req"))]
     names = [f"{table.key}.{row.key}" for table in new_tables for row in table.rows]
-    unnoticed = [name for name in names if not checks.added(put_in(TABLES, {(name, 0): 410_000}))]
+    unnoticed = [
+        name for name in names if not checks.check_sums(put_in(TABLES, {(name, 0): 410_000}))
+    ]
     assert unnoticed == ["note_provisions.pensions"]  # a "varav" is no term of a sum
 
 
@@ -224,9 +228,11 @@ OLD_STATEMENTS = {
 def test_rule_last_compares_with_a_report_that_was_signed_with_five_notes():
     next_year = tables(booked(2025, cash=1), NOW)
     signed = five_note_tables(TABLES)
-    assert [*checks.changed(next_year, signed, 2025)] == []
+    assert [*checks.check_against_signed(next_year, signed, 2025)] == []
     other = put_in(signed, {("income_statement.fin_cost", 0): -9, ("note_4.suppliers", 0): 9})
-    assert [fault.key.split(":")[1] for fault in checks.changed(next_year, other, 2025)] == [
+    assert [
+        fault.key.split(":")[1] for fault in checks.check_against_signed(next_year, other, 2025)
+    ] == [
         "income_statement.fin_cost",
         "note_4.suppliers",
     ]
@@ -234,7 +240,7 @@ def test_rule_last_compares_with_a_report_that_was_signed_with_five_notes():
 
 def test_rule_last_notices_a_gain_that_is_no_longer_unrealised():
     signed = put_in(TABLES, {("balance_requirement.unrealised", 0): 0})
-    (fault,) = checks.changed(tables(booked(2025, cash=1), NOW), signed, 2025)
+    (fault,) = checks.check_against_signed(tables(booked(2025, cash=1), NOW), signed, 2025)
     assert fault.key == f"LAST:balance_requirement.unrealised:{-300_000 * KR}"
 
 
@@ -245,7 +251,7 @@ def test_newer_tables_are_no_change_to_a_frozen_document():
 
 def test_last_years_cash_flow_begins_where_the_year_before_ended():
     earlier = booked(2022, **OPENING | {"cash": 2_467_600})
-    flows = [accounts.cash_flow(accounts.Books(NOW, LAST, LINES, earlier=earlier))]
+    flows = [accounts.build_cash_flow(accounts.Books(NOW, LAST, LINES, earlier=earlier))]
     assert kronor(flows, "cash_flow", 1)["operating"] == 32_400
     assert flows[0].remark == ""
 
@@ -258,35 +264,38 @@ def test_tkr_are_rounded_from_ore_in_one_step(ore, tkr):
 
 
 def test_tables_in_tkr_keep_their_ore():
-    converted = [*map(thousands.convert, TABLES)]
+    converted = [*map(thousands.convert_exhibit, TABLES)]
     assert printed(converted, "balance_requirement.total") == ["−264", "32"]
     assert {table.columns[0] for table in converted} == {"Belopp i tkr"}
     assert snapshots.hash_figures(converted) == snapshots.hash_figures(TABLES)
-    assert [*checks.changed(tables(booked(2025, cash=1), NOW), converted, 2025)] == []
+    assert [*checks.check_against_signed(tables(booked(2025, cash=1), NOW), converted, 2025)] == []
 
 
 def test_a_workbook_in_tkr_holds_thousands():
-    table = thousands.convert(checks.Cells(TABLES).tables["balance_requirement"])
+    table = thousands.convert_exhibit(checks.Cells(TABLES).tables["balance_requirement"])
     sheet = openpyxl.load_workbook(
         BytesIO(build_workbook("Bokslut", [table], date(2025, 3, 1)))
     ).active
     assert [cell.value for cell in sheet[sheet.max_row]] == ["Balanskravsresultat", -264, 32.4]
 
 
-@pytest.mark.parametrize(("ore", "remark"), [(140_040, thousands.ROUNDED), (110_040, "")])
+@pytest.mark.parametrize(("ore", "remark"), [(140_040, thousands.ROUNDING_NOTE), (110_040, "")])
 def test_the_remark_on_rounding_follows_the_unit(ore, remark):
     posts = (AccountPost("1", "", LINES[line], ore) for line in ("rent", "staff"))
-    note = checks.with_rounding(checks.Cells(tables(booked(2024, *posts))).tables["note_2"])
-    assert note.remark == checks.ROUNDED
-    assert thousands.convert(note).remark == remark
+    note = checks.add_rounding_note(checks.Cells(tables(booked(2024, *posts))).tables["note_2"])
+    assert note.remark == checks.ROUNDING_NOTE
+    assert thousands.convert_exhibit(note).remark == remark
 
 
 def test_a_unit_in_the_caption_is_changed_and_counts_are_left_alone():
-    money = Row("a", "A", (showing.printed(140_000), build_count_cell(1400)))
+    money = Row("a", "A", (book_tables.kronor_cell(140_000), build_count_cell(1400)))
     rows = (money, replace(money, key="sum", weight=RowWeight.SUM))
     table = Table("budget", "Budget 2025, kronor", ("Post", "Budget", "Antal"), rows)
-    chart = thousands.convert(Chart(table, (0,), ""))
-    assert (chart.table.caption, chart.table.remark) == ("Budget 2025, tkr", thousands.ROUNDED)
+    chart = thousands.convert_exhibit(Chart(table, (0,), ""))
+    assert (chart.table.caption, chart.table.remark) == (
+        "Budget 2025, tkr",
+        thousands.ROUNDING_NOTE,
+    )
     assert printed([chart.table], "budget.a") == ["1", "1 400"]
     counts = Table("counts", "Deltagare", ("Insats", "Antal"), (Row("a", "A", money.cells[1:]),))
-    assert thousands.convert(counts) == counts
+    assert thousands.convert_exhibit(counts) == counts

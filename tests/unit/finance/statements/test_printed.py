@@ -14,7 +14,7 @@ from app.finance.books.domain import sie
 from app.finance.books.domain.lines import StatementSection
 from app.finance.books.domain.outcome import KeyFigures, whole_kronor
 from app.finance.books.models import Book, Placement
-from app.finance.books.queries import of_book
+from app.finance.books.queries import compute_book_outcome
 from app.finance.statements.domain import checks
 from app.funding.figures.domain.exhibits import Unit
 from app.funding.ledger.domain.activities import build_project_activity
@@ -113,7 +113,7 @@ def computed(year):
     name, dimension = FILES[year]
     places = (one.split() for one in PLACES[year].split(", "))
     book = Book(
-        content=sie.read((DATA / name).read_bytes()).stored(),
+        content=sie.parse_sie((DATA / name).read_bytes()).to_json(),
         ends_on=date(year, 12, 31),
         year_index=0,
         dimension=dimension,
@@ -123,8 +123,8 @@ def computed(year):
         ],
     )
     both = (
-        of_book(book, LINES, Activities(PROJECTS, {})),
-        of_book(book, LINES, Activities(PROJECTS, {}), before=True),
+        compute_book_outcome(book, LINES, Activities(PROJECTS, {})),
+        compute_book_outcome(book, LINES, Activities(PROJECTS, {}), before=True),
     )
     years = [
         KeyFigures(
@@ -173,22 +173,22 @@ def test_the_books_give_the_printed_tables_but_for_the_misprints(year):
 
 @pytest.mark.parametrize("year", FILES)
 def test_rule_add_passes_whole_kronor_in_silence(year):
-    assert checks.added(computed(year)) == []
+    assert checks.check_sums(computed(year)) == []
     rounded = ours(year) | {cell: in_print(year)[cell] for cell in ROUNDED[year]}
     known = {cell: one for cell, one in rounded.items() if one is not None}
-    assert checks.added(put_in(computed(year), known)) == []
+    assert checks.check_sums(put_in(computed(year), known)) == []
 
 
 @pytest.mark.parametrize(("year", "name", "place"), WRONG)
 def test_rule_add_stops_each_misprint_by_itself(year, name, place):
     wrong = put_in(computed(year), {(name, place): in_print(year)[name, place]})
     label = checks.Cells(wrong).at(name, place).label
-    assert any(one.stops and f"”{label}”" in one.text for one in checks.added(wrong))
+    assert any(one.stops and f"”{label}”" in one.text for one in checks.check_sums(wrong))
 
 
 @pytest.mark.parametrize("year", FILES)
 def test_rule_add_finds_every_known_fault_of_the_print_with_its_difference(year):
-    found = checks.added(put_in(computed(year), in_print(year)))
+    found = checks.check_sums(put_in(computed(year), in_print(year)))
     told = [abs(int(one.key.rpartition(":")[2])) for one in found if one.stops]
     missed = [
         what
@@ -200,7 +200,7 @@ def test_rule_add_finds_every_known_fault_of_the_print_with_its_difference(year)
 
 def test_a_fault_names_both_cells_and_the_difference():
     wrong = put_in(computed(2024), {("balance_sheet.result", 0): -423_486})
-    assert plain(checks.added(wrong)[-1].text) == (
+    assert plain(checks.check_sums(wrong)[-1].text) == (
         "”Årets resultat” (Resultaträkning, 2024) är 423 486 kr, men ”Årets resultat” "
         "(Balansräkning, 2024-12-31) är −423 486 kr. Skillnaden är 846 972 kr."
     )

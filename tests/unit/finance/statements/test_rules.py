@@ -22,11 +22,11 @@ from app.finance.statements.domain import (
     operations,
 )
 from app.finance.statements.domain.initiatives import (
-    Earlier,
     Participation,
-    Reported,
-    annex,
-    unsettled,
+    PreviousParticipation,
+    ReportedInitiative,
+    build_annex,
+    list_incomplete_reports,
 )
 from app.funding.figures.domain import FigureCount, Gender, Measure, merge_with_default_choices
 from app.funding.figures.domain.goals import GoalVerdict
@@ -85,11 +85,11 @@ def test_what_is_owned_and_borrowed_stands_in_cash_flow_and_investments():
     ]
     assert printed(made, "investments.invested") == ["200", "–"]
     assert printed(made, "note_5.direct") == ["100", "0"]
-    assert checks.added(made) == []
+    assert checks.check_sums(made) == []
 
 
 def test_without_investments_there_is_one_sentence():
-    said = accounts.investments(accounts.Books(NOW, None, LINES))
+    said = accounts.build_investments(accounts.Books(NOW, None, LINES))
     assert said == "Förbundet har inte gjort några investeringar under 2024."
 
 
@@ -98,7 +98,7 @@ def test_a_first_year_has_dashes_for_last_year_and_says_what_cannot_be_counted()
     assert printed(made, "income_statement.result") == ["300", "–"]
     assert printed(made, "costs.initiative-1") == ["600", "–"]
     assert "ingående balanser saknas" in checks.Cells(made).tables["cash_flow"].remark
-    assert checks.added(made) == []
+    assert checks.check_sums(made) == []
 
 
 def test_a_part_of_a_year_is_set_against_the_budget_by_its_forecast():
@@ -119,7 +119,7 @@ def test_a_part_of_a_year_is_set_against_the_budget_by_its_forecast():
     assert printed(made, "costs.initiative-1") == ["300", "650", "690", "−40", "0"]
     assert printed(made, "costs.named-ny") == ["0", "50", "0", "50", "0"]
     assert printed(made, "costs.initiative-2") == []
-    assert checks.added(made) == []
+    assert checks.check_sums(made) == []
 
 
 def test_amounts_lead_to_their_accounts():
@@ -132,7 +132,7 @@ def test_amounts_lead_to_their_accounts():
 
 def test_rule_add_stops_a_year_that_begins_with_other_cash_than_the_last_ended_with():
     now = booked(2024, state=1000, cash=1400, opening=booked(2023, cash=400))
-    assert texts(checks.added(tables(now, LAST)))[0] == (
+    assert texts(checks.check_sums(tables(now, LAST)))[0] == (
         "”Likvida medel vid årets början” (Kassaflödesanalys, 2024) är 400 kr, men "
         "”Kassa och bank” (Balansräkning, 2023-12-31) är 500 kr. Skillnaden är 100 kr."
     )
@@ -140,8 +140,8 @@ def test_rule_add_stops_a_year_that_begins_with_other_cash_than_the_last_ended_w
 
 def test_typed_equity_that_does_not_follow_from_the_year_before_is_a_warning():
     years = [KeyFigures(2022, result=-50 * KR, equity=400 * KR), KeyFigures(2021, equity=500 * KR)]
-    table = operations.overview([*years, KeyFigures(2020)])
-    (fault,) = checks.added([table])
+    table = operations.build_overview_table([*years, KeyFigures(2020)])
+    (fault,) = checks.check_sums([table])
     assert table.columns[1:] == ("2022", "2021")
     assert (fault.stops, fault.href) == (False, "/bokforing/nyckeltal")
     assert plain(fault.text).endswith("blir 450 kr. Skillnaden är 50 kr.")
@@ -149,20 +149,20 @@ def test_typed_equity_that_does_not_follow_from_the_year_before_is_a_warning():
 
 def test_rule_last_tells_each_change_from_the_signed_report_once():
     signed = tables(booked(2023, state=900, audit=40, rent=760, cash=500))
-    assert texts(checks.changed(tables(NOW, LAST), signed, 2024)) == [
+    assert texts(checks.check_against_signed(tables(NOW, LAST), signed, 2024)) == [
         f"”{row}” (Not 2. Verksamhetens kostnader, 2023) är nu {now} kr, men i den undertecknade "
         f"årsredovisningen för 2023 står {then} kr. Skillnaden är 40 kr."
         for row, now, then in (("Lokalhyra", 800, 760), ("Revisionsarvoden", 0, 40))
     ]
-    assert not [*checks.changed(tables(NOW, LAST), tables(LAST), 2024)]
-    assert not [*checks.changed(tables(NOW, LAST), [], 2024)]
-    assert not [*checks.changed(tables(NOW), signed, 2024)]
+    assert not [*checks.check_against_signed(tables(NOW, LAST), tables(LAST), 2024)]
+    assert not [*checks.check_against_signed(tables(NOW, LAST), [], 2024)]
+    assert not [*checks.check_against_signed(tables(NOW), signed, 2024)]
 
 
 def test_rule_paid_sets_what_is_paid_against_what_is_booked():
     def faults(books, ore):
         paid = [Entry(Stage.PAID, initiative(key), books.year, value) for key, value in ore.items()]
-        return [*checks.unbooked(reconcile(books, paid))]
+        return [*checks.check_initiatives_booked(reconcile(books, paid))]
 
     assert not faults(NOW, {1: 600 * KR + 40, 2: 0})
     assert texts(faults(NOW, {1: 600 * KR, 2: 75 * KR})) == [
@@ -172,24 +172,32 @@ def test_rule_paid_sets_what_is_paid_against_what_is_booked():
 
 
 def test_rule_books_and_rule_place_name_the_accounts():
-    (fault,) = checks.broken(2024, [OpeningGap("1930", "Bank", 500 * KR, 400 * KR)])
+    (fault,) = checks.report_opening_gaps(2024, [OpeningGap("1930", "Bank", 500 * KR, 400 * KR)])
     assert (fault.rule, fault.stops, "1930 Bank" in fault.text) == ("BOOKS", False, True)
-    many = checks.unplaced([*"abcdefg"], "/fil")
+    many = checks.build_pending_file_check([*"abcdefg"], "/fil")
     assert many.stops
     assert many.text.endswith("a, b, c, d, e och 2 till.")
-    assert not checks.unplaced([], "/fil").stops
+    assert not checks.build_pending_file_check([], "/fil").stops
 
 
 def test_rule_eq_points_out_equity_over_its_share_of_the_contributions():
     made = tables(NOW, LAST)
-    assert not [*checks.large_equity(made, 80)]
-    assert texts(checks.large_equity(made, 20))[0].endswith("600 kr över förbundets gräns på 20 %.")
-    assert not [*checks.large_equity(tables(booked(2024, cash=5)), 20)]
+    assert not [*checks.check_equity_limit(made, 80)]
+    assert texts(checks.check_equity_limit(made, 20))[0].endswith(
+        "600 kr över förbundets gräns på 20 %."
+    )
+    assert not [*checks.check_equity_limit(tables(booked(2024, cash=5)), 20)]
 
 
 def test_fields_say_what_the_tables_say():
     made = tables(NOW, LAST, budget=expected("Budget 2024", Växthuset=650))
-    said = values([*fields.of_books(made), *fields.of_whole_year(made), *fields.of_year(2024)])
+    said = values(
+        [
+            *fields.build_book_fields(made),
+            *fields.build_annual_report_fields(made),
+            *fields.build_year_fields(2024),
+        ]
+    )
     assert (
         said.items()
         >= {
@@ -202,7 +210,7 @@ def test_fields_say_what_the_tables_say():
             "ar.nasta": "2025",
         }.items()
     )
-    assert set(values(fields.of_books([])).values()) == {None}
+    assert set(values(fields.build_book_fields([])).values()) == {None}
 
 
 def reported(women, men, *, said=("", "10 av 10, bland dem Åsa", 10, 10)):
@@ -214,8 +222,8 @@ def reported(women, men, *, said=("", "10 av 10, bland dem Åsa", 10, 10)):
     ]
     goals = [Goal("Fler i arbete", "Andel", "40 %", *said, GoalVerdict.REACHED, "")]
     initiatives = [
-        Reported(1, "Växthuset", "", goals, True),
-        Reported(2, "Samkraft", "", (), False),
+        ReportedInitiative(1, "Växthuset", "", goals, True),
+        ReportedInitiative(2, "Samkraft", "", (), False),
     ]
     return Participation(
         2024,
@@ -229,22 +237,23 @@ def reported(women, men, *, said=("", "10 av 10, bland dem Åsa", 10, 10)):
 
 
 def test_the_annex_has_participants_reasons_and_goals_and_names_who_has_not_reported():
-    parts = annex(reported(20, 8))
+    parts = build_annex(reported(20, 8))
     made = Statements(PaperKind.ANNUAL, 2024, {"initiatives": parts}).tables
     assert parts[0] == "Utan rapport för året: Samkraft."
     assert printed(made, "participants.total") == ["28", "20", "8", "10", "10", "18"]
     assert printed(made, "reasons.Arbete") == ["10"]
     assert printed(made, "goals-1.goal-1") == ["Andel: 40 %", "10 av 10 (100 %)", "Uppnått"]
     assert (
-        values(fields.of_reports(reported(20, 8)))["andel.kvinnor"] == "20 av 28 deltagare (71 %)"
+        values(fields.build_participation_fields(reported(20, 8)))["andel.kvinnor"]
+        == "20 av 28 deltagare (71 %)"
     )
 
 
 def test_rule_small_holds_in_the_annex_and_in_the_fields():
-    made = Statements(PaperKind.ANNUAL, 2024, {"initiatives": annex(reported(20, 3))}).tables
+    made = Statements(PaperKind.ANNUAL, 2024, {"initiatives": build_annex(reported(20, 3))}).tables
     assert printed(made, "participants.total")[:3] == ["23", "dolt", "dolt"]
     assert checks.Cells(made).value("participants.total", 2) is None
-    said = values(fields.of_reports(reported(20, 3)))
+    said = values(fields.build_participation_fields(reported(20, 3)))
     assert [said[name] for name in ("deltagare.kvinnor", "deltagare.man", "andel.man")] == [
         None
     ] * 3
@@ -262,7 +271,7 @@ def test_rule_small_holds_in_the_annex_and_in_the_fields():
     ],
 )
 def test_rule_small_no_goal_gives_away_what_the_table_hides(men, said, shown):
-    assert printed(annex(reported(20, men, said=said))[-1:], "goals-1.goal-1")[1] == shown
+    assert printed(build_annex(reported(20, men, said=said))[-1:], "goals-1.goal-1")[1] == shown
 
 
 @pytest.mark.parametrize(
@@ -279,13 +288,18 @@ def test_an_amount_that_is_no_line_leads_to_accounts_whose_sum_it_is(row):
     now = booked(2024, on_initiative(1, 600), state=1000, rent=100, suppliers=100, **more)
     cell = checks.Cells(tables(now, LAST)).at(row)
     amount = operations.AMOUNTS[cell.href.removeprefix("/aret/2024/bokslut/")]
-    shown = operations.accounts(accounts.Books(now, LAST, LINES), amount).rows[-1].cells[-1].value
+    shown = (
+        operations.build_accounts_table(accounts.Books(now, LAST, LINES), amount)
+        .rows[-1]
+        .cells[-1]
+        .value
+    )
     assert shown == (-cell.value if row == "costs.total" else cell.value)
 
 
 def test_the_assets_have_two_sums_only_when_they_differ():
     def sums(before):
-        made = map(accounts.without_second_sum, tables(booked(2024, cash=5), before))
+        made = map(accounts.drop_redundant_asset_sum, tables(booked(2024, cash=5), before))
         return printed(made, "balance_sheet.current_assets")
 
     assert (sums(LAST), sums(booked(2023, fixed_assets=100, cash=500))) == ([], ["5", "500"])
@@ -295,7 +309,7 @@ def test_without_last_years_books_the_balances_are_those_that_the_year_began_wit
     made = tables(booked(2024, state=100, cash=600, opening=booked(2023, cash=500)))
     assert printed(made, "balance_sheet.equity") == ["600", "500"]
     assert printed(made, "balance_sheet.result") == ["100", "–"]
-    assert checks.added(made) == []
+    assert checks.check_sums(made) == []
 
 
 def test_books_without_projects_do_not_say_that_an_initiative_cost_nothing():
@@ -303,7 +317,7 @@ def test_books_without_projects_do_not_say_that_an_initiative_cost_nothing():
     assert printed(made, "costs.initiative-1") == ["600", "–"]
     assert printed(made, "costs.total") == ["600", "450"]
     assert made[-1].remark == "Bokföringen för 2023 är inte uppdelad på insatser."
-    assert values(fields.of_books(made))["insatser.med_kostnad"] == "1"
+    assert values(fields.build_book_fields(made))["insatser.med_kostnad"] == "1"
 
 
 def test_costs_on_no_initiative_are_pointed_out_when_a_budgeted_one_has_none():
@@ -312,7 +326,7 @@ def test_costs_on_no_initiative_are_pointed_out_when_a_budgeted_one_has_none():
             booked(2024, on_initiative(1, 600), individual=70),
             expected("Budget", **named),
         )
-        return texts(checks.unsplit(tables(now, budget=budget), 2024))
+        return texts(checks.check_unallocated_costs(tables(now, budget=budget), 2024))
 
     assert said(Växthuset=650) == []
     assert "70 kr av" in said(Växthuset=650, Samkraft=80)[0]
@@ -322,7 +336,9 @@ def test_costs_on_no_initiative_are_pointed_out_when_a_budgeted_one_has_none():
 def test_rule_paid_sets_the_decided_contributions_against_those_that_are_booked():
     def said(books, kronor):
         return texts(
-            checks.unreceived(books, [MemberShare(1, "FK", "", 0, kronor * KR, 0, "state")])
+            checks.check_contributions_booked(
+                books, [MemberShare(1, "FK", "", 0, kronor * KR, 0, "state")]
+            )
         )
 
     assert said(NOW, 1000) == said(booked(2024, contributions=400, state=600), 1000) == []
@@ -331,7 +347,9 @@ def test_rule_paid_sets_the_decided_contributions_against_those_that_are_booked(
 
 
 def test_the_chief_amounts_that_have_moved_since_the_freezing_are_told():
-    moved = checks.moved(tables(LAST), tables(booked(2023, state=900, rent=850, cash=500)))
+    moved = checks.describe_changed_key_amounts(
+        tables(LAST), tables(booked(2023, state=900, rent=850, cash=500))
+    )
     assert [*map(plain, moved)] == [
         "Verksamhetens kostnader: −800 kr i dokumentet, −850 kr i dag.",
         "Årets resultat: 100 kr i dokumentet, 50 kr i dag.",
@@ -340,13 +358,15 @@ def test_the_chief_amounts_that_have_moved_since_the_freezing_are_told():
 
 def test_an_initiative_that_has_not_reported_the_whole_year_is_pointed_out():
     both = [
-        Reported(1, "Bron", "Ingen rapport.", (), False, date(2024, 6, 30)),
+        ReportedInitiative(1, "Bron", "Ingen rapport.", (), False, date(2024, 6, 30)),
         *reported(20, 8).initiatives,
     ]
     found = replace(reported(20, 8), initiatives=both)
-    assert not [*unsettled(found, date(2024, 6, 30))]
-    assert "tiden till den 31 augusti" in next(unsettled(found, date(2024, 8, 31))).text
-    (lack,) = unsettled(found, date(2024, 12, 31))
+    assert not [*list_incomplete_reports(found, date(2024, 6, 30))]
+    assert (
+        "tiden till den 31 augusti" in next(list_incomplete_reports(found, date(2024, 8, 31))).text
+    )
+    (lack,) = list_incomplete_reports(found, date(2024, 12, 31))
     assert (lack.text.startswith("Bron saknar godkänd rapport för hela 2024"), lack.stops) == (
         True,
         False,
@@ -357,15 +377,17 @@ def test_a_table_says_when_its_kronor_are_rounded_apart():
     def remark(ore):
         more = booked(2023, rent=1, audit=1)
         costs = replace(more, posts=tuple(one._replace(ore=one.ore + ore) for one in more.posts))
-        return checks.with_rounding(notes.build_notes(accounts.Books(costs, None, LINES))[1]).remark
+        return checks.add_rounding_note(
+            notes.build_notes(accounts.Books(costs, None, LINES))[1]
+        ).remark
 
-    assert (remark(40), remark(10)) == (checks.ROUNDED, "")
+    assert (remark(40), remark(10)) == (checks.ROUNDING_NOTE, "")
 
 
 def test_a_part_of_a_year_has_the_same_part_of_the_last_beside_it():
     part, same = booked(2024, month=8, state=500), booked(2023, month=8, state=450)
     books = accounts.Books(part, LAST, LINES, same)
-    made = [accounts.income_statement(books), *notes.build_notes(books)]
+    made = [accounts.build_income_statement(books), *notes.build_notes(books)]
     assert made[0].columns[1:] == ("jan–aug 2024", "jan–aug 2023", "Helår 2023")
     assert printed(made, "note_1.total") == ["500", "450", "900"]
     assert made[3].columns[1:] == ("2024-08-31", "2023-12-31")
@@ -379,7 +401,9 @@ def test_the_annex_has_last_years_participants_also_of_initiatives_that_ended_th
         key: [FigureCount(Measure.NEW, day, day, n, Gender.MEN)] for key, n in ((1, 9), (3, 6))
     }
     last = compute_participant_results(counts, merge_with_default_choices([]), year=2023, least=5)
-    made = annex(replace(reported(20, 8), before=Earlier({**NAMES, 3: "Bron"}, last)))[1:2]
+    made = build_annex(
+        replace(reported(20, 8), before=PreviousParticipation({**NAMES, 3: "Bron"}, last))
+    )[1:2]
     assert made[0].columns[-1] == "Deltagare 2023"
     assert printed(made, "participants.initiative-3") == [*"––––––", "6"]
     assert printed(made, "participants.total")[::6] == ["28", "15"]
@@ -392,7 +416,7 @@ def test_contributions_that_are_booked_together_leave_each_members_unknown():
 
 def test_rule_last_tells_first_that_the_result_is_another():
     signed = tables(booked(2023, state=900, rent=760, cash=540))
-    said = texts(checks.changed(tables(NOW, LAST), signed, 2024))
+    said = texts(checks.check_against_signed(tables(NOW, LAST), signed, 2024))
     assert [one.partition(" (")[0] for one in said[:2]] == [
         "”Årets resultat”",
         "”Summa eget kapital”",
@@ -401,8 +425,14 @@ def test_rule_last_tells_first_that_the_result_is_another():
 
 def test_costs_that_are_moved_between_lines_overtake_a_frozen_document_and_a_lost_sum_does_not():
     frozen = Frozen("Årsredovisning 2023", "/", tuple(tables(LAST)))
-    assert not [*checks.overtaken(frozen, [*map(accounts.without_second_sum, tables(LAST))])]
-    (fault,) = checks.overtaken(frozen, tables(booked(2023, state=900, audit=800, cash=500)))
+    assert not [
+        *checks.check_frozen_is_current(
+            frozen, [*map(accounts.drop_redundant_asset_sum, tables(LAST))]
+        )
+    ]
+    (fault,) = checks.check_frozen_is_current(
+        frozen, tables(booked(2023, state=900, audit=800, cash=500))
+    )
     assert fault.text.endswith("Det gäller Not 2. Verksamhetens kostnader.")
 
 
@@ -411,10 +441,12 @@ def test_costs_that_are_moved_between_lines_overtake_a_frozen_document_and_a_los
     [(date(2024, 1, 1), []), (None, []), (date(2023, 7, 1), [True]), (date(2024, 4, 1), [True])],
 )
 def test_books_that_do_not_begin_with_the_year_must_be_explained(starts_on, stops):
-    assert [fault.stops for fault in checks.odd_year(replace(NOW, starts_on=starts_on))] == stops
+    assert [
+        fault.stops for fault in checks.check_calendar_year(replace(NOW, starts_on=starts_on))
+    ] == stops
 
 
 def test_negative_financial_income_is_pointed_out():
-    faults = checks.wrong_side(booked(2024, fin_income=-108, fin_cost=5))
+    faults = checks.check_financial_signs(booked(2024, fin_income=-108, fin_cost=5))
 
     assert [fault.key for fault in faults] == ["PLACE:fin_income:-10800"]

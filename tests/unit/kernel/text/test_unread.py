@@ -61,7 +61,9 @@ def test_every_cell_of_a_balance_list_is_used_or_listed():
             if cells.chance.random() < 0.3:
                 book.add_worksheet("Övrigt").write_row(0, 0, [cells.word(), cells.amount()])
 
-        assert cells.list_missing(documents.read(excel_file(table, add_sheet))) == [], table
+        assert cells.list_missing(documents.parse_books_file(excel_file(table, add_sheet))) == [], (
+            table
+        )
 
 
 def test_every_cell_of_a_pasted_budget_is_used_or_listed():
@@ -70,4 +72,4 @@ def test_every_cell_of_a_pasted_budget_is_used_or_listed():
         rows = [[cells.word(), cells.amount(), cells.amount()] for _ in range(seed % 6 + 1)]
         table = cells.disturb(["Post", "2026", "2027"], rows)
 
-        assert cells.list_missing(pasting.read(table, 2026)) == [], table
+        assert cells.list_missing(pasting.parse_pasted_table(table, 2026)) == [], table

@@ -3,7 +3,7 @@
 from datetime import date
 
 from app.association.organisation.domain import PartyType
-from app.finance.books.domain.lines import all_lines, member_line
+from app.finance.books.domain.lines import all_lines, build_member_line
 from app.finance.books.domain.outcome import AccountPost, BookOutcome
 from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
 from app.finance.ledger.domain import book_entries, budget_entries
@@ -11,7 +11,9 @@ from app.finance.ledger.domain.outlook import build_outlook
 from app.funding.ledger.domain import Ledger
 from app.reporting.year_end.domain.exports import association_facts, scb_facts
 
-LINES = all_lines([member_line(1, "Regionen"), member_line(2, "Norsjö"), member_line(3, "Malå")])
+LINES = all_lines(
+    [build_member_line(1, "Regionen"), build_member_line(2, "Norsjö"), build_member_line(3, "Malå")]
+)
 PARTIES = {"member-1": PartyType.REGION} | dict.fromkeys(
     ("member-2", "member-3"), PartyType.MUNICIPALITY
 )

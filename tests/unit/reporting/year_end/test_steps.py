@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from app.finance.books.domain.showing import balances
+from app.finance.books.domain.book_tables import build_balances_table
 from app.finance.statements.domain import PaperKind
 from app.meetings.calendar.domain import NOT_OURS, DutyKind, build_duties
 from app.reporting.annual_report.domain import DocumentState as State
@@ -132,7 +132,7 @@ def test_only_what_is_not_begun_can_be_waived():
 
 
 def test_the_auditor_gets_every_account_as_it_is_booked():
-    table = balances(booked(2024, cash=900, state=900, opening=booked(2023, cash=0)))
+    table = build_balances_table(booked(2024, cash=900, state=900, opening=booked(2023, cash=0)))
     assert printed([table], "balances.0-cash") == ["Kassa och bank", "0,00", "900,00"]
     assert printed([table], "balances.1-state") == ["Driftbidrag från staten", "–", "−900,00"]
     assert printed([table], "balances.total")[2] == "0,00"
