@@ -15,7 +15,11 @@ Values = Iterable[dict[str, Any]]
 
 
 def _answered(session: Session) -> Values:
-    years = [one for one in queries.years(session) if not queries.report(session, one).is_empty]
+    years = [
+        one
+        for one in queries.list_years(session)
+        if not queries.build_report(session, one).is_empty
+    ]
     return [{"year": one} for one in years[:1]]
 
 
@@ -27,16 +31,19 @@ def _chapters(session: Session) -> Values:
     return [
         one | {"key": key}
         for one in _answered(session)
-        for key in (SUMMARY, *list(queries.report(session, one["year"]).titles)[:1])
+        for key in (SUMMARY, *list(queries.build_report(session, one["year"]).titles)[:1])
     ]
 
 
 def _public(session: Session) -> Values:
-    return [{"year": one} for one in queries.chosen(session)]
+    return [{"year": one} for one in queries.map_public_keys_by_year(session)]
 
 
 def _public_parts(session: Session) -> Values:
-    return [{"year": year, "key": keys[0]} for year, keys in queries.chosen(session).items()]
+    return [
+        {"year": year, "key": keys[0]}
+        for year, keys in queries.map_public_keys_by_year(session).items()
+    ]
 
 
 def _this_year(**choices: tuple[str, ...]) -> Callable[[Session], Values]:

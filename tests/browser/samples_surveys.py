@@ -19,14 +19,14 @@ def _surveys(*, link: bool = False, **more: object) -> Maker:
         return {
             one.state: {"year": one.year, "survey_id": one.id, **more}
             | ({"link_id": one.invitations[0].id} if link else {})
-            for one in queries.every(session)
+            for one in queries.list_surveys(session)
         }.values()
 
     return make
 
 
 def _codes(session: Session) -> Iterable[dict[str, Any]]:
-    return [{"code": one.invitations[0].code} for one in queries.every(session)]
+    return [{"code": one.invitations[0].code} for one in queries.list_surveys(session)]
 
 
 BY_ENDPOINT: dict[str, Maker] = {

@@ -17,7 +17,7 @@ Maker = Callable[[Session], Iterable[Values]]
 
 def _each(more: Callable[[YearDocument], list[Values]]) -> Maker:
     def addresses(session: Session) -> Iterator[Values]:
-        for one in queries.documents(session):
+        for one in queries.list_documents(session):
             at = {"year": one.year, "name": KIND_PATHS[one.kind]}
             yield from (at | values for values in more(one))
 

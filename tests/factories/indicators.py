@@ -28,17 +28,17 @@ def closed_survey(
 ) -> None:
     """Ask 30 participants in each initiative; its numbers are women's part and whole, and men's."""
     questions = [replace(_FIRST, text=words), _OWN]
-    survey = services.create(
+    survey = services.create_survey(
         session, actor=actor, year=year, title=title, groups=catalogue.GROUPS, questions=questions
     )
     links = {
-        name: services.invite(
+        name: services.create_invitation(
             session, actor=actor, survey=survey, group="ongoing", name=name, asked=30
         )
         for name in initiatives
     }
-    services.advance(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
+    services.transition_survey(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
     for name, answers in initiatives.items():
         counts = {"women": _counts(*answers[:2]), "men": _counts(*answers[2:])}
         answering.add_bundle(session, actor=actor, link=links[name], counts=counts)
-    services.advance(session, actor=actor, survey=survey, event=SurveyEvent.CLOSE)
+    services.transition_survey(session, actor=actor, survey=survey, event=SurveyEvent.CLOSE)

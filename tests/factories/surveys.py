@@ -12,13 +12,13 @@ from app.reporting.surveys.domain import SurveyEvent, catalogue
 from app.reporting.surveys.domain.counting import Answered
 from app.reporting.surveys.models import SurveyInvitation
 
-QUESTIONS = domain.questions_to("ongoing", catalogue.QUESTIONS)
+QUESTIONS = domain.filter_group_questions("ongoing", catalogue.QUESTIONS)
 FIRST, YES_OR_NO = QUESTIONS[0], QUESTIONS[3]
 
 
 def drafted(session: Session, actor: Actor, year: int = 2017, **link: Any) -> SurveyInvitation:
     """Return the participants' link of a draft with the national questions."""
-    survey = services.create(
+    survey = services.create_survey(
         session,
         actor=actor,
         year=year,
@@ -26,20 +26,20 @@ def drafted(session: Session, actor: Actor, year: int = 2017, **link: Any) -> Su
         groups=catalogue.GROUPS,
         questions=catalogue.QUESTIONS,
     )
-    return services.invite(session, actor=actor, survey=survey, group="ongoing", **link)
+    return services.create_invitation(session, actor=actor, survey=survey, group="ongoing", **link)
 
 
 def opened(session: Session, actor: Actor, year: int = 2017, **link: Any) -> SurveyInvitation:
     """Create and open a survey with the national questions; return the participants' link."""
     made = drafted(session, actor, year, **link)
-    services.advance(session, actor=actor, survey=made.survey, event=SurveyEvent.OPEN)
+    services.transition_survey(session, actor=actor, survey=made.survey, event=SurveyEvent.OPEN)
     return made
 
 
 def closed(session: Session, actor: Actor, link: SurveyInvitation) -> Answered:
     """Close the link's survey and return the answers received through the link."""
-    services.advance(session, actor=actor, survey=link.survey, event=SurveyEvent.CLOSE)
-    (survey,) = queries.counted(session, link.survey.year)
+    services.transition_survey(session, actor=actor, survey=link.survey, event=SurveyEvent.CLOSE)
+    (survey,) = queries.load_counted_surveys(session, link.survey.year)
     return next(one for one in survey.links if (one.group, one.name) == (link.group, link.name))
 
 

@@ -59,14 +59,14 @@ def write(session: Session, world: World, found: YearDocument, key: str, text: s
     """Write the section with a key."""
     one = next(one for one in found.sections if one.key == key)
     at = {"document_id": found.id, "section_id": one.id, "version": one.version_id}
-    writing.write(session, actor=office(world), **at, heading=one.heading, text=text)
+    writing.save_section(session, actor=office(world), **at, heading=one.heading, text=text)
 
 
 def written(
     session: Session, world: World, kind: PaperKind = PaperKind.ANNUAL, year: int = 2016
 ) -> YearDocument:
     """Begin a document and write the sections that it must have."""
-    found = writing.begin(session, actor=office(world), kind=kind, year=year)
+    found = writing.create_document(session, actor=office(world), kind=kind, year=year)
     for one in outline.OUTLINES[kind]:
         if one.required:
             write(session, world, found, one.key, f"Om {one.heading.lower()} {{{{ar}}}}.")
@@ -79,14 +79,16 @@ def frozen(session: Session, world: World) -> YearDocument:
     book(session, world)
     found = written(session, world)
     write(session, world, found, "events", "Resultatet blev {{resultat}}.")
-    adopting.freeze(session, actor=office(world), document_id=found.id)
+    adopting.freeze_document(session, actor=office(world), document_id=found.id)
     return found
 
 
 def place(session: Session, world: World, found: YearDocument) -> None:
     """Put a proposal on the agenda of a meeting of today."""
     meeting = meetings.create_meeting(session, world, held_on=clock.today())
-    adopting.place(session, actor=office(world), document_id=found.id, meeting_id=meeting.id)
+    adopting.place_on_agenda(
+        session, actor=office(world), document_id=found.id, meeting_id=meeting.id
+    )
 
 
 def decide(
@@ -108,7 +110,7 @@ def adopted(session: Session, world: World) -> YearDocument:
 
 def on_paper(session: Session, world: World, found: YearDocument, part: slice) -> None:
     """Register paper signatures for a slice of the awaited signers."""
-    who = [one.person_id for one in queries.awaited(session, found)[part]]
+    who = [one.person_id for one in queries.list_awaited_signers(session, found)[part]]
     at = {"actor": office(world), "document_id": found.id}
     signing.sign_on_paper(session, **at, person_ids=who, day=clock.today(), file=SCAN)
 

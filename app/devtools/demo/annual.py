@@ -43,15 +43,15 @@ def account_for_the_year(player: Player) -> None:
     session, office = player.session, player.cast.director
     with at(ADOPTED_ON - timedelta(days=14)):
         files.upload_branding(session, actor=office, files={domain.LOGOTYPE: _logotype()})
-        found = writing.begin(session, actor=office, kind=PaperKind.ANNUAL, year=YEAR)
+        found = writing.create_document(session, actor=office, kind=PaperKind.ANNUAL, year=YEAR)
         which: dict[str, Any] = {**player.cast.office, "document_id": found.id}
         _write(found, which)
         _illustrate(found, which)
         _describe_initiatives(found, which)
-        adopting.freeze(**which)
+        adopting.freeze_document(**which)
     _adopt(player, which)
     with at(_SIGNED_ON):
-        board = [one.person_id for one in queries.awaited(session, found)]
+        board = [one.person_id for one in queries.list_awaited_signers(session, found)]
         scan = _letter("Underskrifter")
         signing.sign_on_paper(person_ids=board, day=_SIGNED_ON, file=scan, **which)
     _audit(player, which)
@@ -76,7 +76,7 @@ def _letter(title: str) -> services.Upload:
 def _write(found: YearDocument, which: dict[str, Any]) -> None:
     for section in found.sections:
         if text := earlier_years.WRITTEN["sections"].get(section.key):
-            writing.write(
+            writing.save_section(
                 section_id=section.id,
                 version=section.version_id,
                 heading=section.heading,
@@ -87,7 +87,7 @@ def _write(found: YearDocument, which: dict[str, Any]) -> None:
     contents.choose_annexes(annexes=computed, **which)
     own = earlier_years.WRITTEN["annex"]
     annex = contents.add_annex(heading=own["heading"], **which)
-    writing.write(section_id=annex.id, version=annex.version_id, **own, **which)
+    writing.save_section(section_id=annex.id, version=annex.version_id, **own, **which)
 
 
 def _illustrate(document: YearDocument, which: dict[str, Any]) -> None:
@@ -119,7 +119,7 @@ def _draw_valley(colours: tuple[str, ...], height: int) -> services.Upload:
 
 def _describe_initiatives(document: YearDocument, which: dict[str, Any]) -> None:
     """Write the pages of initiatives that predate Klubba and so have no application text."""
-    for page in services.draft_of(which["session"], document).pages:
+    for page in services.build_draft(which["session"], document).pages:
         texts = page.offered_texts | earlier_years.WRITTEN["pages"].get(page.facts.name, {})
         contents.review_initiative(initiative_id=page.facts.id, texts=texts, **which)
 
@@ -128,7 +128,7 @@ def _adopt(player: Player, which: dict[str, Any]) -> None:
     """Adopt the annual report at a meeting whose minutes then become final."""
     with at(ADOPTED_ON - timedelta(days=11)):
         meeting = player.plan(ADOPTED_ON)
-        adopting.place(meeting_id=meeting.id, **which)
+        adopting.place_on_agenda(meeting_id=meeting.id, **which)
         player.summon(meeting)
     with at(ADOPTED_ON, 8):
         player.open(meeting)
@@ -141,20 +141,24 @@ def _audit(player: Player, which: dict[str, Any]) -> None:
     session, auditor = player.session, player.cast.people["margareta"]
     members = organisation.list_members(session)
     with at(_SIGNED_ON):
-        sending.send(recipients=[sending.Recipient(auditor.name, auditor.email)], **which)
+        sending.send_document(recipients=[sending.Recipient(auditor.name, auditor.email)], **which)
     with at(_AUDITED_ON):
         for name, title in (
             (auditor.name, "Revisionsberättelse"),
             ("Statens revisor", "Revisionsberättelse, staten"),
         ):
-            audits.take_audit(auditor=name, day=_AUDITED_ON, file=_letter(title), **which)
+            audits.register_audit_report(
+                auditor=name, day=_AUDITED_ON, file=_letter(title), **which
+            )
         recipients = [
             sending.Recipient(one.name, f"registrator-{one.id}@klubba.example", one.id)
             for one in members
         ]
-        sending.send(recipients=recipients, **which)
+        sending.send_document(recipients=recipients, **which)
     for member in members:
         if day := _DISCHARGED.get(member.name):
             with at(day + timedelta(days=7)):
-                answer = sending.Answer(day, granted=True, extract=_letter("Protokollsutdrag"))
-                sending.note_discharge(member_id=member.id, answer=answer, **which)
+                answer = sending.DischargeAnswer(
+                    day, granted=True, extract=_letter("Protokollsutdrag")
+                )
+                sending.record_discharge(member_id=member.id, answer=answer, **which)

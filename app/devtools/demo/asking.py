@@ -52,8 +52,8 @@ def _invented(link: SurveyInvitation, sheets: tuple[int, ...]) -> counting.Count
     """Invent answer counts for a survey link, seeded so that every load gives the same."""
     chance = random.Random(f"{link.survey.year} {link.label}")
     group = link.survey.groups[link.group]
-    questions = domain.questions_to(group.key, link.survey.questions)
-    counts = counting.nothing(group, questions)
+    questions = domain.filter_group_questions(group.key, link.survey.questions)
+    counts = counting.build_zero_counts(group, questions)
     for rows, number in zip(counts.values(), sheets, strict=True):
         rows[counting.SHEETS] = [number]
         for one in questions:
@@ -66,7 +66,7 @@ def _invented(link: SurveyInvitation, sheets: tuple[int, ...]) -> counting.Count
 def _earlier(session: Session, actor: Actor, year: int) -> None:
     known = {name: one.id for name, one in initiatives(session).items()}
     with at(date(year, 10, 2)):
-        survey = services.create(
+        survey = services.create_survey(
             session,
             actor=actor,
             year=year,
@@ -77,26 +77,26 @@ def _earlier(session: Session, actor: Actor, year: int) -> None:
         for (group, name), years in _LINKS.items():
             link = services.add_link(survey, group, known.get(name), name)
             link.asked = years[year][0]
-        services.advance(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
+        services.transition_survey(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
     with at(date(year, 11, 6)):
         for link in list(survey.invitations):
             counts = _invented(link, _LINKS[link.group, link.name][year][1])
             answering.add_bundle(session, actor=actor, link=link, counts=counts)
         for event in (SurveyEvent.CLOSE, SurveyEvent.PUBLISH):
-            services.advance(session, actor=actor, survey=survey, event=event)
+            services.transition_survey(session, actor=actor, survey=survey, event=event)
 
 
 def ask(session: Session, actor: Actor, today: date) -> None:
     """Create the demo surveys; the open one has typed-in answers and an English version."""
     for year in YEARS:
         _earlier(session, actor, year)
-    survey = designing.start(
+    survey = designing.create_standard_survey(
         session, actor=actor, year=today.year, title=f"Årets enkät {today.year}", national=True
     )
     survey.intro, survey.last_day = _INTRO, today + timedelta(days=45)
     survey.translations = {"en": _english()}
     designing.save_question(session, actor=actor, survey=survey, question=_OWN, version=0)
-    services.advance(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
+    services.transition_survey(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
     link = survey.invitations[0]
     services.set_asked(session, actor=actor, link=link, asked=34)
     answering.add_bundle(session, actor=actor, link=link, counts=_invented(link, (11, 10, 1)))
@@ -116,17 +116,24 @@ def compare_with_riket(session: Session, office: Actor) -> None:
         given = {key: _entry(key, *shares) for key, shares in _RIKET[str(year)].items()}
         seen = fingerprint({}, given)
         with at(date(year + 1, 2, 10)):
-            results.enter(
-                session, actor=office, year=year, source=Source.NATIONAL, given=given, seen=seen
+            results.save_figures(
+                session,
+                actor=office,
+                year=year,
+                source=Source.NATIONAL,
+                new_entries=given,
+                seen_fingerprint=seen,
             )
     with at(date(YEARS[-1] + 1, 2, 17)):
         for key, text in _RIKET["comments"].items():
-            results.comment(session, actor=office, year=YEARS[-1], key=key, text=text, version=0)
+            results.save_comment(
+                session, actor=office, year=YEARS[-1], key=key, text=text, version=0
+            )
 
 
 def show_to_everybody(session: Session, office: Actor) -> None:
     """Put all of the last year's available indicators on the public page."""
     if are_over():
         with at(_CHOSEN):
-            keys = results.offers(session, YEARS[-1])
+            keys = results.map_offers(session, YEARS[-1])
             results.choose_public(session, actor=office, year=YEARS[-1], keys=keys)

@@ -49,7 +49,7 @@ def follow_goals(cast: Cast, today: date) -> None:
             for texts in _WRITTEN["examples"][:-1] if place else ():
                 found = _ask(session, office, year, texts)
                 version = found.version_id
-                examples.answer(
+                examples.record_review(
                     session, actor=reader, example=found, version=version, recognisable=False
                 )
             _follow_up(session, office, plan, place)
@@ -79,21 +79,23 @@ def _read_scb(session: Session, office: Actor, years: tuple[int, ...], today: da
         if (count := whole * (share - min(n, 60) // 4) // 1000)
     ]
     content = table_writer.to_csv(head, rows)
-    file = equivalents.read(session, actor=office, name="Påhittade tal.csv", content=content)
-    equivalents.save(session, actor=office, file=file)
+    file = equivalents.import_file(session, actor=office, name="Påhittade tal.csv", content=content)
+    equivalents.save_file(session, actor=office, file=file)
 
 
 def _begin(session: Session, office: Actor, year: int) -> GoalYear:
-    if queries.last_before(session, year):
-        return services.begin(session, actor=office, year=year, start=services.LAST_YEAR)
-    plan = services.begin(session, actor=office, year=year, start="styrkort")
+    if queries.find_previous_goal_year(session, year):
+        return services.start_goal_year(
+            session, actor=office, year=year, start=services.START_FROM_LAST_YEAR
+        )
+    plan = services.start_goal_year(session, actor=office, year=year, start="styrkort")
     which: dict[str, Any] = {"session": session, "actor": office, "plan": plan}
     areas = dict(zip(_WRITTEN["areas"], plan.areas, strict=True))
     for name, area in areas.items():
         services.save_area(**which, area=area, version=area.version_id, name=name)
-    yardsticks = goals.YARDSTICKS | queries.questions(session, year)
+    yardsticks = goals.YARDSTICKS | queries.map_survey_yardsticks(session, year)
     for one in _GOALS:
-        aim = goals.aim(one.text, yardsticks[one.measure], goals.Bound.AT_LEAST, one.target)
+        aim = goals.build_aim(one.text, yardsticks[one.measure], goals.Bound.AT_LEAST, one.target)
         services.save_goal(**which, area=areas[one.area], aim=aim)
     for seed in _WRITTEN["measures"]:
         services.save_measure(**which, **seed | {"numbers": {}})
@@ -113,23 +115,23 @@ def _write(session: Session, office: Actor, plan: GoalYear) -> None:
 
 def _follow_up(session: Session, office: Actor, plan: GoalYear, place: int) -> None:
     which: dict[str, Any] = {"session": session, "actor": office, "plan": plan}
-    computed = goals.goals_in(queries.areas(session, plan.year))
+    computed = goals.flatten_goals(queries.load_areas(session, plan.year))
     for row, found, seed in zip(plan.goals, computed, _GOALS, strict=True):
         result = seed.results[place]
         typed = goals.Aim(row.text, row.measure, row.indicator, row.bound, row.target, result)
-        outcome = goals.outcome(typed, {}, 0) if result else found
+        outcome = goals.judge_goal(typed, {}, 0) if result else found
         comment = seed.why if outcome.verdict is GoalVerdict.MISSED else _NOT_JUDGED
-        if result or goals.lack(outcome):
-            services.follow_up(
+        if result or goals.describe_missing_input(outcome):
+            services.save_goal_result(
                 **which,
                 goal=row,
                 version=row.version_id,
                 result=result,
-                comment=comment if goals.lack(outcome) else "",
+                comment=comment if goals.describe_missing_input(outcome) else "",
             )
 
 
 def _ask(session: Session, office: Actor, year: int, texts: dict[str, str]) -> GoodExample:
-    found = examples.write(session, actor=office, year=year, texts=texts)
-    examples.ask(session, actor=office, example=found)
+    found = examples.save_example(session, actor=office, year=year, texts=texts)
+    examples.request_review(session, actor=office, example=found)
     return found

@@ -8,21 +8,21 @@ from app.association.accounts.domain import describe_assurance
 from app.funding.figures.domain.exhibits import DocumentSigner, WholeDocument
 from app.kernel.text.swedish import capfirst
 from app.reporting.annual_report import domain
-from app.reporting.annual_report.domain import KIND_WORDS, PaperKind, Signatory, SignatureAnswer
+from app.reporting.annual_report.domain import KIND_LABELS, PaperKind, Signatory, SignatureAnswer
 from app.reporting.annual_report.domain.outline import Draft
 from app.reporting.annual_report.models import YearDocument, YearSignature
 
-DRAFT = "Utkast"
+DRAFT_LABEL = "Utkast"
 ATTESTATION = (
     "Med våra underskrifter intygar vi att denna årsredovisning ger en rättvisande bild av hur "
     "förbundets verksamhet har gått, av årets resultat och av den ekonomiska ställningen."
 )
 EDITION = 2  # the first printed the goals thrice, and a table for each question of the surveys
-_ENDED = "Skriver inte under: uppdraget har upphört"
+_TERM_ENDED_TEXT = "Skriver inte under: uppdraget har upphört"
 
 
-def paper(
-    found: YearDocument,
+def build_paper(
+    document: YearDocument,
     draft: Draft,
     board: Sequence[Signatory],
     day: date,
@@ -31,17 +31,17 @@ def paper(
     members: tuple[str, ...],
 ) -> WholeDocument:
     """Build the printable document with blank signature lines; a frozen one has no state."""
-    signers = board if found.kind is PaperKind.ANNUAL else ()
+    signers = board if document.kind is PaperKind.ANNUAL else ()
     return WholeDocument(
-        KIND_WORDS[found.kind],
-        found.title,
+        KIND_LABELS[document.kind],
+        document.title,
         day,
         draft.chapters,
         draft.annexed,
-        subtitle=_period(found, draft),
-        state=_stating(state, found),
-        case_number=found.case.number if found.case else "",
-        signers=tuple(DocumentSigner(one.name, _function(one)) for one in signers),
+        subtitle=_format_subtitle(document, draft),
+        state=_format_state(state, document),
+        case_number=document.case.number if document.case else "",
+        signers=tuple(DocumentSigner(signer.name, _format_function(signer)) for signer in signers),
         attestation=ATTESTATION if signers else "",
         cover=draft.cover,
         members=members,
@@ -49,56 +49,70 @@ def paper(
     )
 
 
-def _stating(state: str, found: YearDocument) -> str:
-    replaces = found.replaces and f"Ersätter den version som fastställdes i {found.replaces}"
-    return ". ".join(filter(None, (state, replaces)))
+def _format_state(state: str, document: YearDocument) -> str:
+    replaces_text = (
+        document.replaces and f"Ersätter den version som fastställdes i {document.replaces}"
+    )
+    return ". ".join(filter(None, (state, replaces_text)))
 
 
-def _period(found: YearDocument, draft: Draft) -> str:
+def _format_subtitle(document: YearDocument, draft: Draft) -> str:
     """Return the subtitle that states which period the document covers."""
-    if found.kind is PaperKind.PLAN:
-        return f"Med plan för {found.year + 1} och {found.year + 2}"
-    if found.kind is PaperKind.INTERIM:
+    if document.kind is PaperKind.PLAN:
+        return f"Med plan för {document.year + 1} och {document.year + 2}"
+    if document.kind is PaperKind.INTERIM:
         return capfirst(draft.computed.fields["period"].value or "")
-    return f"Räkenskapsåret 1 januari–31 december {found.year}"
+    return f"Räkenskapsåret 1 januari–31 december {document.year}"
 
 
-def final(
-    found: YearDocument, frozen: WholeDocument, adopted_on: date, sha256: str
+def build_final_paper(
+    document: YearDocument, frozen: WholeDocument, adopted_on: date, sha256: str
 ) -> WholeDocument:
     """Add the adoption decision and each signature's details to the frozen document."""
-    where = domain.decided_in(found.paragraph_label, adopted_on)
-    state = _stating(f"Fastställd av styrelsen, {where}", found)
-    signing = (
+    decision_text = domain.format_decision_reference(document.paragraph_label, adopted_on)
+    state = _format_state(f"Fastställd av styrelsen, {decision_text}", document)
+    signing_note = (
         "Styrelsens ledamöter har undertecknat årsredovisningen så som den fastställdes.\n"
         f"Den undertecknade filen har kontrollsumman (SHA-256) {sha256}."
     )
-    places = {one.name: place for place, one in enumerate(frozen.signers)}  # the chair first
-    answered = sorted(
-        found.signatures,
-        key=lambda one: (one.way is SignatureAnswer.EXCUSED, places.get(one.name, len(places))),
+    signer_order = {
+        signer.name: position for position, signer in enumerate(frozen.signers)
+    }  # the chair first
+    signatures = sorted(
+        document.signatures,
+        key=lambda signature: (
+            signature.way is SignatureAnswer.EXCUSED,
+            signer_order.get(signature.name, len(signer_order)),
+        ),
     )
-    signers = tuple(DocumentSigner(one.name, _function(one), how(one)) for one in answered)
-    known = {one.name for one in signers}
-    signers += tuple(replace(one, signed=_ENDED) for one in frozen.signers if one.name not in known)
-    return replace(frozen, state=state, signers=signers, signing=signing if signers else "")
+    signers = tuple(
+        DocumentSigner(signature.name, _format_function(signature), describe_signature(signature))
+        for signature in signatures
+    )
+    answered_names = {signer.name for signer in signers}
+    signers += tuple(
+        replace(signer, signed=_TERM_ENDED_TEXT)
+        for signer in frozen.signers
+        if signer.name not in answered_names
+    )
+    return replace(frozen, state=state, signers=signers, signing=signing_note if signers else "")
 
 
-def _function(signer: Signatory | YearSignature) -> str:
+def _format_function(signer: Signatory | YearSignature) -> str:
     """Return the signer's board role; a ledamot does not sign for her member (rule F22)."""
     return capfirst(signer.function)
 
 
-def how(one: YearSignature) -> str:
+def describe_signature(signature: YearSignature) -> str:
     """Describe in Swedish how and when a person signed, or why she did not.
 
     `klubba verify` compares these words with those in finished files, so they must not change.
     """
-    if one.way is SignatureAnswer.EXCUSED:
-        return f"Skriver inte under: {one.how}"
-    way = (
+    if signature.way is SignatureAnswer.EXCUSED:
+        return f"Skriver inte under: {signature.how}"
+    method = (
         "på papper"
-        if one.way is SignatureAnswer.PAPER
-        else f"digitalt {describe_assurance(one.how)}"
+        if signature.way is SignatureAnswer.PAPER
+        else f"digitalt {describe_assurance(signature.how)}"
     )
-    return f"Skrev under {one.signed_on.isoformat()} {way}"
+    return f"Skrev under {signature.signed_on.isoformat()} {method}"

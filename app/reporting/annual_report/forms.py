@@ -22,13 +22,13 @@ from app.kernel.http.forms import (
 )
 from app.reporting.annual_report.domain.initiatives import TEXT_HEADINGS
 from app.reporting.annual_report.services import Upload
-from app.reporting.annual_report.services.sending import Answer, Recipient
+from app.reporting.annual_report.services.sending import DischargeAnswer, Recipient
 
 
-def _several(label: str, *validators: Any, **more: Any) -> SelectMultipleField:
+def _checkbox_list_field(label: str, *validators: Any, **kwargs: Any) -> SelectMultipleField:
     boxes = ListWidget(prefix_label=False)
     return SelectMultipleField(
-        label, validators, widget=boxes, option_widget=CheckboxInput(), **more
+        label, validators, widget=boxes, option_widget=CheckboxInput(), **kwargs
     )
 
 
@@ -38,9 +38,9 @@ class _FileForm(Form):
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The form's values, with the file converted to an ``Upload``."""
-        sent = self["file"].data
+        uploaded = self["file"].data
         return super().service_kwargs | {
-            "file": Upload(sent.filename, sent.read()) if sent else None
+            "file": Upload(uploaded.filename, uploaded.read()) if uploaded else None
         }
 
 
@@ -74,7 +74,7 @@ class NewAnnexForm(Form):
     heading = TextField("Rubrik", "Skriv en rubrik.", limit=200)
 
 
-class _PictureWords(Form):
+class _PictureTextFields(Form):
     alt_text = TextField(
         "Alternativtext",
         "Beskriv vad bilden visar.",
@@ -84,11 +84,11 @@ class _PictureWords(Form):
     caption = TextField("Bildtext", limit=300, description="Skrivs ut. Ange gärna fotografen.")
 
 
-class PictureForm(_PictureWords, forms.InlineConflictForm):
+class PictureForm(_PictureTextFields, forms.InlineConflictForm):
     """The alternative text and caption of an existing picture."""
 
 
-class NewPictureForm(_PictureWords, _FileForm):
+class NewPictureForm(_PictureTextFields, _FileForm):
     file = FileField(
         "Bild",
         [FileRequired("Välj en bild.")],
@@ -114,7 +114,7 @@ class InitiativeForm(forms.InlineConflictForm):
 class AnnexForm(forms.InlineConflictForm):
     """The annexes that follow the document."""
 
-    annexes = _several("Bilagor")
+    annexes = _checkbox_list_field("Bilagor")
 
 
 class ExplainForm(forms.InlineConflictForm):
@@ -151,7 +151,7 @@ class SignForm(ReauthForm):
 class PaperForm(_FileForm, forms.ConfirmForm):
     """Signatures on paper."""
 
-    person_ids = _several(
+    person_ids = _checkbox_list_field(
         "Vilka har undertecknat?", InputRequired("Välj minst en ledamot."), coerce=coerce_id
     )
     day = DateField("Datum för den sista underskriften", "Ange den dag då sidan undertecknades.")
@@ -193,26 +193,32 @@ class SendForm(forms.ConfirmForm):
     def recipients(self) -> list[Recipient]:
         """Return the ticked recipients, with the entered e-mail addresses."""
         return [
-            Recipient(one.name, self[f"address_{key}"].data, one.member_id)
-            for key, one in self.offered.items()
+            Recipient(recipient.name, self[f"address_{key}"].data, recipient.member_id)
+            for key, recipient in self.offered.items()
             if self[f"to_{key}"].data
         ]
 
 
-def _needed_when_ticked(form: SendForm, field: BooleanField) -> None:
+def _require_address_when_ticked(form: SendForm, field: BooleanField) -> None:
     if field.data and not form[field.name.replace("to_", "address_")].data:
         raise ValidationError(
             f"Skriv en e-postadress till {field.label.text}, eller ta bort krysset."
         )
 
 
-def send_form(offered: Mapping[str, Recipient], ticked: Iterable[str], version: int) -> SendForm:
+def build_send_form(
+    offered: Mapping[str, Recipient], ticked_keys: Iterable[str], version: int
+) -> SendForm:
     """Build the form with a checkbox and an e-mail field for each offered recipient."""
-    rows: dict[str, Any] = {"offered": offered}
-    for key, one in offered.items():
-        rows[f"to_{key}"] = BooleanField(one.name, [_needed_when_ticked], default=key in ticked)
-        rows[f"address_{key}"] = EmailField(f"E-postadress till {one.name}", default=one.address)
-    return SendForm.with_fields(rows, version=version)
+    fields: dict[str, Any] = {"offered": offered}
+    for key, recipient in offered.items():
+        fields[f"to_{key}"] = BooleanField(
+            recipient.name, [_require_address_when_ticked], default=key in ticked_keys
+        )
+        fields[f"address_{key}"] = EmailField(
+            f"E-postadress till {recipient.name}", default=recipient.address
+        )
+    return SendForm.with_fields(fields, version=version)
 
 
 class PublishForm(forms.ConfirmForm):
@@ -267,7 +273,9 @@ class DischargeForm(_FileForm, forms.InlineConflictForm):
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
-        """The form's values, combined into one ``Answer``."""
-        one = super().service_kwargs
-        answer = Answer(one["day"], one["granted"] == "yes", one["remark"], one["file"])
+        """The form's values, combined into one ``DischargeAnswer``."""
+        entered = super().service_kwargs
+        answer = DischargeAnswer(
+            entered["day"], entered["granted"] == "yes", entered["remark"], entered["file"]
+        )
         return {"answer": answer, "version": self.expected_version}

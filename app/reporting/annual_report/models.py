@@ -103,12 +103,12 @@ class YearDocument(Base):
     @property
     def title(self) -> str:
         """Return "Årsredovisning 2024"."""
-        return domain.title(self.kind, self.year)
+        return domain.format_title(self.kind, self.year)
 
     @property
     def path(self) -> str:
         """The URL path of the document's page."""
-        return domain.path(self.kind, self.year)
+        return domain.document_path(self.kind, self.year)
 
 
 class YearSection(Base):

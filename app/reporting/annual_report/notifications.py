@@ -92,8 +92,8 @@ def render_cover_note(
         association=get_association_name(session),
         document=document,
         title=format_title_with_audits(document, title),
-        kind=domain.THE_KIND[document.kind],
-        decision=domain.decided_in(document.paragraph_label, adopted_on),
+        kind=domain.KIND_DEFINITE_FORMS[document.kind],
+        decision=domain.format_decision_reference(document.paragraph_label, adopted_on),
         is_annual=is_annual,
         discharge_request=discharge_request,
         auditor_link=auditor_link,
@@ -122,7 +122,7 @@ def build_correction_notice(document: YearDocument, explanation: str) -> Reminde
     email = render_email(
         "reporting/annual_report/email/correction.txt",
         document=document,
-        kind=domain.THE_KIND[document.kind],
+        kind=domain.KIND_DEFINITE_FORMS[document.kind],
         is_annual=document.kind is PaperKind.ANNUAL,
         explanation=explanation,
     )
@@ -132,8 +132,8 @@ def build_correction_notice(document: YearDocument, explanation: str) -> Reminde
 def list_awaited(session: Session, _today: date) -> list[Awaited]:
     """List the signatures and the members' decisions that are missing (rules F22, F25)."""
     awaited = []
-    for document in queries.under_way(session):
-        if document.adopted_on and (signers := queries.awaited(session, document)):
+    for document in queries.list_documents_in_progress(session):
+        if document.adopted_on and (signers := queries.list_awaited_signers(session, document)):
             awaited.append(_await_signatures(session, document, signers, document.adopted_on))
         if document.state is DocumentState.AUDITED:
             answered = {None, *(discharge.member_id for discharge in document.discharges)}

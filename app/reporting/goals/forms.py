@@ -21,30 +21,32 @@ from app.kernel.http.forms import (
 from app.reporting.goals.domain import gender, goals
 from app.reporting.goals.domain.examples import PARTS
 
-_PROSE = 20_000  # characters
+_PROSE_LIMIT = 20_000  # characters
 
 
-def _grouped(yardsticks: Mapping[str, goals.Yardstick]) -> dict[str, Any]:
+def _group_choices(yardsticks: Mapping[str, goals.Yardstick]) -> dict[str, Any]:
     """Return select choices grouped by origin, after an empty choice."""
-    found: dict[str, Any] = {"": "Välj"}
-    for one in yardsticks.values():
-        found.setdefault(one.origin, {})[one.key] = one.name
-    return found
+    choices: dict[str, Any] = {"": "Välj"}
+    for yardstick in yardsticks.values():
+        choices.setdefault(yardstick.origin, {})[yardstick.key] = yardstick.name
+    return choices
 
 
-class Placed(EditForm):
+class OrderedForm(EditForm):
     """A form for a row with a position in a list; a new row is added last."""
 
     place = SelectField("Plats i ordningen", coerce=coerce_id, validate_choice=False)
 
     @classmethod
-    def among(cls, rows: Sequence[object], row: object, **stored: Any) -> Self:
+    def for_row(cls, rows: Sequence[object], row: object, **initial_values: Any) -> Self:
         """Build the form for a row, offering its possible positions among ``rows``."""
-        form = cls(obj=row, place=rows.index(row) + 1 if row in rows else None, **stored)
+        form = cls(obj=row, place=rows.index(row) + 1 if row in rows else None, **initial_values)
         if row not in rows or len(rows) == 1:
             del form.place
         else:
-            form.place.choices = {str(n): str(n) for n in range(1, len(rows) + 1)}
+            form.place.choices = {
+                str(position): str(position) for position in range(1, len(rows) + 1)
+            }
         return form
 
 
@@ -57,21 +59,21 @@ class StartForm(Form):
 class IntroForm(EditForm):
     """The introduction of the socialt bokslut."""
 
-    text = RichTextField("Inledning", limit=_PROSE)
+    text = RichTextField("Inledning", limit=_PROSE_LIMIT)
 
 
-class AreaForm(Placed):
+class AreaForm(OrderedForm):
     """A goal area."""
 
     name = TextField("Namn", "Skriv vad målområdet heter.", limit=80)
     text = RichTextField(
         "Text i det sociala bokslutet",
-        limit=_PROSE,
+        limit=_PROSE_LIMIT,
         description="Står före områdets mål. Resultaten skriver Klubba ut i en tabell.",
     )
 
 
-class GoalForm(Placed):
+class GoalForm(OrderedForm):
     """A goal, what it is measured by, and its target."""
 
     text = TextField(
@@ -85,7 +87,7 @@ class GoalForm(Placed):
     )
     bound = RadioField(
         "Resultatet ska vara",
-        choices={one.value: word for one, word in goals.BOUND_WORDS.items()},
+        choices={bound_option.value: label for bound_option, label in goals.BOUND_LABELS.items()},
         default=goals.Bound.AT_LEAST.value,
     )
     target = WholeNumberField(
@@ -95,14 +97,16 @@ class GoalForm(Placed):
 
     def offer(self, yardsticks: Mapping[str, goals.Yardstick]) -> None:
         """Set the measures that can be chosen."""
-        self._yardsticks, self.measure.choices = yardsticks, _grouped(yardsticks)
+        self._yardsticks, self.measure.choices = yardsticks, _group_choices(yardsticks)
         if self.bound.data == goals.Bound.YES:
             self.bound.data = goals.Bound.AT_LEAST.value
 
     def aim(self) -> goals.Aim:
         """Build the entered goal; raises DomainError if the target does not suit the measure."""
-        by = self._yardsticks[self.measure.data]
-        return goals.aim(self.text.data or "", by, goals.Bound(self.bound.data), self.target.data)
+        yardstick = self._yardsticks[self.measure.data]
+        return goals.build_aim(
+            self.text.data or "", yardstick, goals.Bound(self.bound.data), self.target.data
+        )
 
 
 class ResultForm(EditForm):
@@ -142,22 +146,22 @@ class MeasureForm(EditForm):
 
     def offer(self, sources: Mapping[str, goals.Yardstick]) -> None:
         """Set the sources that can be chosen."""
-        self.source.choices = _grouped(sources)
+        self.source.choices = _group_choices(sources)
 
     def validate(self, extra_validators: Any = None) -> bool:
         """Also reject percentages, which a whole-number field would accept (rule SHARE)."""
-        right = bool(super().validate(extra_validators))
-        for field in (self[name] for name in gender.NUMBERS):
+        is_valid = bool(super().validate(extra_validators))
+        for field in (self[name] for name in gender.COUNT_FIELDS):
             if any(sign in "".join(field.raw_data or ()).lower() for sign in ("%", "procent")):
-                field.errors, right = ["Skriv antal personer. Procenten räknas fram."], False
-        return right
+                field.errors, is_valid = ["Skriv antal personer. Procenten räknas fram."], False
+        return is_valid
 
     @property
     def service_kwargs(self) -> dict[str, Any]:
         """The form's values, with the counts collected under ``numbers``."""
-        found = super().service_kwargs
-        numbers = {name: found.pop(name) for name in gender.NUMBERS}
-        return found | {"numbers": numbers}
+        kwargs = super().service_kwargs
+        numbers = {name: kwargs.pop(name) for name in gender.COUNT_FIELDS}
+        return kwargs | {"numbers": numbers}
 
 
 class ReopenForm(Form):

@@ -13,7 +13,7 @@ from app.kernel.database import db
 from app.kernel.database.db import Base, enum_check
 from app.kernel.database.rich_text import RichTextAttribute, blocks_column
 from app.kernel.text.notation import Notation
-from app.reporting.goals.domain.equivalents import USUAL_AGES
+from app.reporting.goals.domain.equivalents import DEFAULT_AGES
 from app.reporting.goals.domain.examples import PARTS, Access, ExampleState
 from app.reporting.goals.domain.goals import Aim, Bound
 
@@ -48,7 +48,7 @@ class GoalYear(Base):
     @property
     def is_empty(self) -> bool:
         """Whether the year has nothing but area names."""
-        return not (self.goals or self.measures or any(one.text for one in self.areas))
+        return not (self.goals or self.measures or any(area.text for area in self.areas))
 
     @property
     def goals(self) -> list[YearGoal]:
@@ -182,5 +182,5 @@ class EquivalentsFile(Base):
     read_at: Mapped[datetime]
     saved_at: Mapped[datetime | None]
     rows: Mapped[list[Any]]  # region, gender, year, month, helårsekvivalenter, inhabitants
-    ages: Mapped[str] = mapped_column(default=USUAL_AGES)
+    ages: Mapped[str] = mapped_column(default=DEFAULT_AGES)
     remarks: Mapped[list[Any]]

@@ -28,11 +28,11 @@ from app.kernel.core import clock
 from app.kernel.database import db
 from app.kernel.text.swedish import join_words
 from app.reporting.goals import models
-from app.reporting.goals.domain import DOCUMENT_WORDS, GoalDocument, equivalents, gender, goals
+from app.reporting.goals.domain import DOCUMENT_LABELS, GoalDocument, equivalents, gender, goals
 from app.reporting.goals.domain import chapters as telling
 from app.reporting.goals.domain.examples import CHAIRS, ExampleState
-from app.reporting.goals.domain.goals import ASKED, Area, Reading, Yardstick
-from app.reporting.goals.domain.participants import Participants, participants
+from app.reporting.goals.domain.goals import SURVEY_PREFIX, Area, Reading, Yardstick
+from app.reporting.goals.domain.participants import Participants, aggregate_participants
 from app.reporting.goals.models import EquivalentsFile, GoalArea, GoalYear, GoodExample
 from app.reporting.indicators import queries as indicators
 from app.reporting.indicators.domain import KeyFigure
@@ -40,22 +40,22 @@ from app.reporting.surveys import queries as surveys
 from app.reporting.surveys.domain import catalogue
 
 
-def places(session: Session) -> list[str]:
+def list_kommun_names(session: Session) -> list[str]:
     """Return the place names of the association's kommuner."""
     members = organisation.list_members(session)
-    own = (one for one in members if one.party_type is PartyType.MUNICIPALITY)
-    return [equivalents.place_of(one.name) for one in own]
+    kommuner = (member for member in members if member.party_type is PartyType.MUNICIPALITY)
+    return [equivalents.extract_place_name(member.name) for member in kommuner]
 
 
-def figures_of(files: Collection[EquivalentsFile]) -> equivalents.Figures:
+def merge_figures(files: Collection[EquivalentsFile]) -> equivalents.Figures:
     """Merge the figures of some SCB files; for the same month the later file wins."""
-    latest = {(row[0], *row[2:4]): file for file in files for row in file.rows}
+    latest_file = {(row[0], *row[2:4]): file for file in files for row in file.rows}
     return {
-        (region, Gender(whom), year, month): (count, inhabitants)
+        (region, Gender(gender_value), year, month): (count, inhabitants)
         for file in files
-        for region, whom, year, month, count, inhabitants in file.rows
+        for region, gender_value, year, month, count, inhabitants in file.rows
         # take a month from one file only; never mix totals and genders
-        if latest[region, year, month] is file
+        if latest_file[region, year, month] is file
     }
 
 
@@ -65,25 +65,34 @@ def select_figures(files: Sequence[EquivalentsFile], year: int) -> tuple[equival
     Shares of different age spans cannot be compared, so the other files are left out.
     """
     spans = (file.ages for file in reversed(files) if any(row[2] == year for row in file.rows))
-    ages = next(spans, equivalents.USUAL_AGES)
-    return figures_of([file for file in files if file.ages == ages]), ages
+    ages = next(spans, equivalents.DEFAULT_AGES)
+    return merge_figures([file for file in files if file.ages == ages]), ages
 
 
-def saved_files(session: Session) -> list[EquivalentsFile]:
+def list_saved_files(session: Session) -> list[EquivalentsFile]:
     """Return the saved SCB files, oldest first."""
-    asked = select(EquivalentsFile).where(EquivalentsFile.saved_at.is_not(None))
-    return list(session.scalars(asked.order_by(EquivalentsFile.saved_at, EquivalentsFile.id)))
+    statement = select(EquivalentsFile).where(EquivalentsFile.saved_at.is_not(None))
+    return list(session.scalars(statement.order_by(EquivalentsFile.saved_at, EquivalentsFile.id)))
 
 
-def questions(session: Session, year: int, *, by_gender: bool = False) -> dict[str, Yardstick]:
+def map_survey_yardsticks(
+    session: Session, year: int, *, by_gender: bool = False
+) -> dict[str, Yardstick]:
     """Map measure keys to the national questions and the association's recent ones."""
-    lately = [one for one in reversed(surveys.every(session)) if year - 2 <= one.year <= year]
-    offered = [({one.key: one for one in catalogue.GROUPS}, catalogue.QUESTIONS)]
+    recent_surveys = [
+        survey
+        for survey in reversed(surveys.list_surveys(session))
+        if year - 2 <= survey.year <= year
+    ]
+    offered = [({group.key: group for group in catalogue.GROUPS}, catalogue.QUESTIONS)]
     names = {
-        ASKED + one.key: f"{groups[one.group].name}: {one.text}"
-        for groups, asked in [*offered, *((one.groups, one.questions) for one in lately)]
-        for one in asked
-        if one.positive and (groups[one.group].asks_gender or not by_gender)
+        SURVEY_PREFIX + survey.key: f"{groups[survey.group].name}: {survey.text}"
+        for groups, survey_questions in [
+            *offered,
+            *((question.groups, question.questions) for question in recent_surveys),
+        ]
+        for survey in survey_questions
+        if survey.positive and (groups[survey.group].asks_gender or not by_gender)
     }
     return {key: Yardstick(key, name, goals.SURVEYS) for key, name in names.items()}
 
@@ -99,8 +108,8 @@ class Sources:
     @cached_property
     def schedules(self) -> list[Schedule]:
         """The report schedules of all initiatives."""
-        every = reports.list_all_schedules(self.session)
-        return [schedule.until(self.as_of) for schedule in every]
+        all_schedules = reports.list_all_schedules(self.session)
+        return [schedule.until(self.as_of) for schedule in all_schedules]
 
     @cached_property
     def awaited(self) -> list[str]:
@@ -114,41 +123,47 @@ class Sources:
         if not counts:
             return None
         choices = figures.list_breakdown_choices(self.session)
-        return participants(counts, choices, year=self.year, least=self.least)
+        return aggregate_participants(counts, choices, year=self.year, min_group_size=self.least)
 
     @cached_property
     def key_figures(self) -> dict[str, KeyFigure]:
         """Return the surveys' results by the key of the measure."""
-        found = indicators.key_figures(self.session, self.year)
-        return {ASKED + one.ask.key: one for one in found if one.genders}  # not riket's alone
+        year_figures = indicators.list_key_figures(self.session, self.year)
+        return {
+            SURVEY_PREFIX + figure.ask.key: figure for figure in year_figures if figure.genders
+        }  # not riket's alone
 
     @cached_property
     def equivalents(self) -> tuple[equivalents.Figures, str]:
         """Return SCB's figures and their age span."""
-        return select_figures(saved_files(self.session), self.year)
+        return select_figures(list_saved_files(self.session), self.year)
 
     @cached_property
     def examples(self) -> list[GoodExample]:
         """Return the examples that a second person has passed (rule ANON)."""
-        asked = select(GoodExample).filter_by(year=self.year, state=ExampleState.PASSED)
-        return list(self.session.scalars(asked.order_by(GoodExample.id)))
+        statement = select(GoodExample).filter_by(year=self.year, state=ExampleState.PASSED)
+        return list(self.session.scalars(statement.order_by(GoodExample.id)))
 
     @cached_property
-    def measures(self) -> list[gender.Compared]:
+    def measures(self) -> list[gender.GenderComparison]:
         """The computed gender measures."""
         return [
-            gender.compared(one.name, one.source, self._pair(one), self.least)
-            for one in self.plan.measures
+            gender.compare_genders(
+                measure.name, measure.source, self._find_gender_counts(measure), self.least
+            )
+            for measure in self.plan.measures
         ]
 
-    def _pair(self, measure: models.GenderMeasure) -> gender.Pair | None:
+    def _find_gender_counts(self, measure: models.GenderMeasure) -> gender.Pair | None:
         if measure.women is not None:
             return db.from_row(gender.Pair, measure)
-        if found := self.key_figures.get(measure.source):
-            women, men = (found.genders.get(one) for one in (Gender.WOMEN, Gender.MEN))
+        if figure := self.key_figures.get(measure.source):
+            women, men = (
+                figure.genders.get(each_gender) for each_gender in (Gender.WOMEN, Gender.MEN)
+            )
             if women and men:
                 return gender.Pair(women.part, men.part, women.whole, men.whole)
-            return gender.Pair(0, 0, hidden=None in found.genders.values())
+            return gender.Pair(0, 0, hidden=None in figure.genders.values())
         source = gender.SOURCES.get(measure.source)
         if source and source.origin == goals.REPORTS and self.participants:
             return self.participants.pair(measure.source)
@@ -156,35 +171,35 @@ class Sources:
 
     def readings(self) -> dict[str, Reading]:
         """Compute the results that the year's goals need, by measure key."""
-        origins = {one.aim.yardstick.origin for one in self.plan.goals}
-        asked = {
-            goals.REPORTS: self._of_reports,
-            goals.SURVEYS: self._of_surveys,
-            goals.BOOKS: self._of_books,
-            goals.OWN: self._own,
+        origins = {goal.aim.yardstick.origin for goal in self.plan.goals}
+        readers_by_origin = {
+            goals.REPORTS: self._read_reports,
+            goals.SURVEYS: self._read_surveys,
+            goals.BOOKS: self._read_books,
+            goals.OWN: self._read_own_follow_up,
         }
-        found: dict[str, Reading] = {}
-        for origin in origins & asked.keys():
-            found |= asked[origin]()
-        return found
+        readings_by_key: dict[str, Reading] = {}
+        for origin in origins & readers_by_origin.keys():
+            readings_by_key |= readers_by_origin[origin]()
+        return readings_by_key
 
-    def _of_reports(self) -> dict[str, Reading]:
-        found = self.participants.readings() if self.participants else {}
-        return {key: replace(one, early=self.runs) for key, one in found.items()}
+    def _read_reports(self) -> dict[str, Reading]:
+        readings = self.participants.readings() if self.participants else {}
+        return {key: replace(reading, early=self.runs) for key, reading in readings.items()}
 
-    def _of_surveys(self) -> dict[str, Reading]:
+    def _read_surveys(self) -> dict[str, Reading]:
         """Return the survey results as the indicator report prints them, small groups hidden."""
 
-        def read(figure: KeyFigure) -> Reading:
-            found, asked = figure.share, f"{figure.ask.group_word}: {figure.ask.text}"
-            if found is None:
-                return replace(goals.TOO_FEW, of=asked)
-            numbers = found.part, found.whole
-            return Reading(display.format_share(*numbers, "svarande"), *numbers, of=asked)
+        def to_reading(figure: KeyFigure) -> Reading:
+            share, question_text = figure.share, f"{figure.ask.group_word}: {figure.ask.text}"
+            if share is None:
+                return replace(goals.TOO_FEW, of=question_text)
+            numbers = share.part, share.whole
+            return Reading(display.format_share(*numbers, "svarande"), *numbers, of=question_text)
 
-        return {key: read(one) for key, one in self.key_figures.items()}
+        return {key: to_reading(key_figure) for key, key_figure in self.key_figures.items()}
 
-    def _of_books(self) -> dict[str, Reading]:
+    def _read_books(self) -> dict[str, Reading]:
         sources = ledger_queries.Sources.read(self.session, self.year)
         booked = sources.find_books(self.year, self.as_of)
         if booked is None:
@@ -193,22 +208,22 @@ class Sources:
         outlook = sources.outlook(self.year, self.as_of, plan=plan)
         costs = outlook.total(StatementSection.COST, Stage.BOOKED)
 
-        def of(part: int, whole: int, what: str) -> Reading:
+        def share_reading(part: int, whole: int, whole_label: str) -> Reading:
             part, whole = whole_kronor(part), whole_kronor(whole)
             if whole <= 0:
-                return goals.NOTHING
-            return Reading(display.format_share(part, whole, f"kr i {what}"), part, whole)
+                return goals.NO_READING
+            return Reading(display.format_share(part, whole, f"kr i {whole_label}"), part, whole)
 
         individual = sum(
             row.sum(Stage.BOOKED) or 0 for row in outlook.rows if row.line.key == INDIVIDUAL
         )
         contributed = sum(ore for key, ore in booked.lines.items() if is_contribution(key))
-        found = {
-            "individual": of(individual, costs, "kostnader"),
-            "initiatives": of(
+        readings = {
+            "individual": share_reading(individual, costs, "kostnader"),
+            "initiatives": share_reading(
                 outlook.ledger.sum_for_initiatives(Measure.BOOKED, self.year), costs, "kostnader"
             ),
-            "equity": of(booked.equity, contributed, "medlemsbidrag"),
+            "equity": share_reading(booked.equity, contributed, "medlemsbidrag"),
         }
         if plan:
             used, allowed = (
@@ -221,202 +236,243 @@ class Sources:
             words += (
                 ", avskrivningar inräknade" if booked.total(StatementSection.DEPRECIATION) else ""
             )
-            found["budget"] = Reading(words, int(used <= allowed))
-        return {key: replace(one, early=not booked.whole_year) for key, one in found.items()}
-
-    def _own(self) -> dict[str, Reading]:
-        passed, unjudged = len(self.examples), any(one.even is None for one in self.measures)
-        falling = equivalents.reading(self.equivalents[0], places(self.session), self.year)
+            readings["budget"] = Reading(words, int(used <= allowed))
         return {
-            "index": replace(gender.index(self.measures), early=self.runs and unjudged),
-            "examples": Reading(str(passed), passed, early=self.runs),
-            "equivalents": replace(falling, early=self.runs),
+            key: replace(reading, early=not booked.whole_year) for key, reading in readings.items()
+        }
+
+    def _read_own_follow_up(self) -> dict[str, Reading]:
+        example_count, has_unjudged = (
+            len(self.examples),
+            any(measure.even is None for measure in self.measures),
+        )
+        trend = equivalents.compute_trend_reading(
+            self.equivalents[0], list_kommun_names(self.session), self.year
+        )
+        return {
+            "index": replace(gender.compute_index(self.measures), early=self.runs and has_unjudged),
+            "examples": Reading(str(example_count), example_count, early=self.runs),
+            "equivalents": replace(trend, early=self.runs),
         }
 
 
-def plan(session: Session, year: int) -> GoalYear | None:
+def find_goal_year(session: Session, year: int) -> GoalYear | None:
     """Return a year's goals, or None if they have not been started."""
     return session.scalar(select(GoalYear).filter_by(year=year))
 
 
-def last_before(session: Session, year: int) -> GoalYear | None:
+def find_previous_goal_year(session: Session, year: int) -> GoalYear | None:
     """Return the nearest earlier year that has goals."""
-    asked = select(GoalYear).where(GoalYear.year < year, GoalYear.areas.any())
-    return session.scalar(asked.order_by(GoalYear.year.desc()).limit(1))
+    statement = select(GoalYear).where(GoalYear.year < year, GoalYear.areas.any())
+    return session.scalar(statement.order_by(GoalYear.year.desc()).limit(1))
 
 
-def years(session: Session, *also: int) -> list[int]:
+def list_years(session: Session, *extra_years: int) -> list[int]:
     """Return the years with goals or examples, and those around this one."""
-    this = clock.today().year
-    found = session.scalars(union(select(GoalYear.year), select(GoodExample.year)))
-    return sorted({*found, *also, this - 1, this, this + 1}, reverse=True)
+    current_year = clock.today().year
+    stored_years = session.scalars(union(select(GoalYear.year), select(GoodExample.year)))
+    return sorted(
+        {*stored_years, *extra_years, current_year - 1, current_year, current_year + 1},
+        reverse=True,
+    )
 
 
-def final_year(session: Session, year: int) -> GoalYear | None:
+def find_final_year(session: Session, year: int) -> GoalYear | None:
     """Return a year whose styrkort and socialt bokslut are frozen."""
     return session.scalar(
         select(GoalYear).filter_by(year=year).where(GoalYear.final_at.is_not(None))
     )
 
 
-def live_areas(sources: Sources) -> list[Area]:
+def compute_areas(sources: Sources) -> list[Area]:
     """Compute the areas and their goal results from today's figures."""
     readings = sources.readings()
     return [
         Area(
             area.name,
             area.text,
-            tuple(goals.outcome(one.aim, readings, sources.least) for one in area.goals),
+            tuple(goals.judge_goal(goal.aim, readings, sources.least) for goal in area.goals),
         )
         for area in sources.plan.areas
     ]
 
 
-def areas(session: Session, year: int, as_of: date | None = None) -> list[Area]:
+def load_areas(session: Session, year: int, as_of: date | None = None) -> list[Area]:
     """Return a year's areas and goal results: frozen if final, otherwise computed.
 
     Small groups are hidden. An ``as_of`` before the year's end computes them for that day.
     """
-    found = plan(session, year)
-    if found is None:
+    goal_year = find_goal_year(session, year)
+    if goal_year is None:
         return []
     if as_of and as_of < date(year, 12, 31):
-        return live_areas(Sources(session, found, as_of))
-    if found.final_at is None:
-        return live_areas(Sources(session, found))
+        return compute_areas(Sources(session, goal_year, as_of))
+    if goal_year.final_at is None:
+        return compute_areas(Sources(session, goal_year))
     return [
-        Area(**area | {"goals": tuple(map(_outcome, area["goals"]))})
-        for area in json.loads(found.frozen)["areas"]
+        Area(**area | {"goals": tuple(map(_deserialize_goal, area["goals"]))})
+        for area in json.loads(goal_year.frozen)["areas"]
     ]
 
 
-def _outcome(kept: dict[str, Any]) -> JudgedGoal:
-    return JudgedGoal(**kept | {"verdict": GoalVerdict(kept["verdict"])})
+def _deserialize_goal(stored: dict[str, Any]) -> JudgedGoal:
+    return JudgedGoal(**stored | {"verdict": GoalVerdict(stored["verdict"])})
 
 
-def measures(session: Session, found: GoalYear) -> list[gender.Compared]:
+def load_gender_measures(session: Session, goal_year: GoalYear) -> list[gender.GenderComparison]:
     """Return the gender index measures: frozen if final, otherwise computed."""
-    if found.final_at is None:
-        return Sources(session, found).measures
-    return [gender.Compared(**one) for one in json.loads(found.frozen)["measures"]]
+    if goal_year.final_at is None:
+        return Sources(session, goal_year).measures
+    return [
+        gender.GenderComparison(**stored) for stored in json.loads(goal_year.frozen)["measures"]
+    ]
 
 
-def goals_table(
+def build_goals_table(
     session: Session, year: int, *, results: bool, as_of: date | None = None
 ) -> Table | None:
     """Return the goals for a verksamhetsplan, or with ``results`` for an årsredovisning."""
-    found = areas(session, year, as_of)
-    return telling.goals_table(found, year, results=results) if goals.goals_in(found) else None
+    goal_areas = load_areas(session, year, as_of)
+    return (
+        telling.build_goals_table(goal_areas, year, results=results)
+        if goals.flatten_goals(goal_areas)
+        else None
+    )
 
 
-def _participants(sources: Sources) -> list[str | Table]:
-    found = sources.participants
-    if found is None:
+def _build_participant_parts(sources: Sources) -> list[str | Table]:
+    year_participants = sources.participants
+    if year_participants is None:
         return []
-    names = {own.initiative.id: own.initiative.name for own in sources.schedules}
-    said = [found.results.summary(), "Den som deltar i två insatser räknas i båda."]
+    names = {schedule.initiative.id: schedule.initiative.name for schedule in sources.schedules}
+    sentences = [
+        year_participants.results.summary(),
+        "Den som deltar i två insatser räknas i båda.",
+    ]
     if sources.awaited:
-        said.append(
+        sentences.append(
             f"Alla rapporter för året har inte kommit in från {join_words(sources.awaited)}."
         )
-    return [" ".join(said).strip(), *found.tables(names)]
+    return [" ".join(sentences).strip(), *year_participants.tables(names)]
 
 
-def fields_of(sources: Sources, found: Sequence[Area]) -> dict[str, prose.ProseField]:
+def build_prose_fields(sources: Sources, goal_areas: Sequence[Area]) -> dict[str, prose.ProseField]:
     """Build the fields that the prose may use, from today's figures."""
-    by_id = dict(zip((one.id for one in sources.plan.goals), goals.goals_in(found), strict=True))
-    return telling.fields(sources.year, by_id, sources.participants, sources.measures)
+    goals_by_id = dict(
+        zip((goal.id for goal in sources.plan.goals), goals.flatten_goals(goal_areas), strict=True)
+    )
+    return telling.build_prose_fields(
+        sources.year, goals_by_id, sources.participants, sources.measures
+    )
 
 
-def remarks(sources: Sources, found: Sequence[Area]) -> list[tuple[GoalArea | None, prose.Remark]]:
+def list_prose_remarks(
+    sources: Sources, goal_areas: Sequence[Area]
+) -> list[tuple[GoalArea | None, prose.Remark]]:
     """List the remarks on the prose, each with its area; None means the introduction."""
-    known, plan = fields_of(sources, found), sources.plan
-    texts = [(None, plan.text), *((one, one.text) for one in plan.areas)]
-    names = list_secret_names(sources.session)
-    secret = prose.Remark(f"{secrecy.NAMED_IN_PROSE} Namnet skrivs inte ut.", stops=False)
+    fields, plan = build_prose_fields(sources, goal_areas), sources.plan
+    texts = [(None, plan.text), *((goal_area, goal_area.text) for goal_area in plan.areas)]
+    secret_names = list_secret_names(sources.session)
+    secrecy_remark = prose.Remark(f"{secrecy.NAMED_IN_PROSE} Namnet skrivs inte ut.", stops=False)
     return [
-        *((area, remark) for area, text in texts for remark in prose.check_prose(text, known)),
-        *((area, secret) for area, text in texts if secrecy.find_names([text], names)),
+        *((area, remark) for area, text in texts for remark in prose.check_prose(text, fields)),
+        *(
+            (area, secrecy_remark)
+            for area, text in texts
+            if secrecy.find_names([text], secret_names)
+        ),
     ]
 
 
-def live_paper(sources: Sources, document: GoalDocument, found: Sequence[Area]) -> WholeDocument:
+def build_draft_paper(
+    sources: Sources, document: GoalDocument, goal_areas: Sequence[Area]
+) -> WholeDocument:
     """Build a goal document from today's figures, with secret names masked (rule O3)."""
-    session, year, kind = sources.session, sources.year, DOCUMENT_WORDS[document]
+    session, year, kind = sources.session, sources.year, DOCUMENT_LABELS[document]
     if document is GoalDocument.SCORECARD:
-        told = telling.scorecard(found, year)
+        document_chapters = telling.build_scorecard(goal_areas, year)
     else:
-        known = fields_of(sources, found)
-        told = list(
-            telling.accounts(
+        fields = build_prose_fields(sources, goal_areas)
+        document_chapters = list(
+            telling.build_social_accounts(
                 year,
-                intro=prose.fill_fields(sources.plan.text, known),
-                areas=[replace(one, text=prose.fill_fields(one.text, known)) for one in found],
-                before=areas(session, year - 1),
-                participants=_participants(sources),
+                intro=prose.fill_fields(sources.plan.text, fields),
+                areas=[
+                    replace(area, text=prose.fill_fields(area.text, fields)) for area in goal_areas
+                ],
+                previous_areas=load_areas(session, year - 1),
+                participants=_build_participant_parts(sources),
                 measures=sources.measures,
-                equivalents=equivalents.exhibits(
-                    sources.equivalents[0], places(session), year, sources.equivalents[1]
+                equivalents=equivalents.build_exhibits(
+                    sources.equivalents[0], list_kommun_names(session), year, sources.equivalents[1]
                 ),
-                examples=[one.texts for one in sources.examples],
+                examples=[example.texts for example in sources.examples],
             )
         )
-    masked = secrecy.mask_chapters(told, list_secret_names(session))
+    masked = secrecy.mask_chapters(document_chapters, list_secret_names(session))
     return WholeDocument(kind, f"{kind} {year}", clock.today(), masked, state="Utkast")
 
 
-def to_freeze(sources: Sources, found: Sequence[Area]) -> str:
+def serialize_snapshot(sources: Sources, goal_areas: Sequence[Area]) -> str:
     """Serialize the goals, the gender measures and both documents to JSON for freezing."""
-    papers = {one: replace(live_paper(sources, one, found), state="") for one in GoalDocument}
-    kept = {
-        "areas": [asdict(one) for one in found],
-        "measures": [asdict(one) for one in sources.measures],
-        **{one.value: snapshots.serialize_document(paper) for one, paper in papers.items()},
+    papers = {
+        document: replace(build_draft_paper(sources, document, goal_areas), state="")
+        for document in GoalDocument
     }
-    return json.dumps(kept, ensure_ascii=False)
+    snapshot = {
+        "areas": [asdict(area) for area in goal_areas],
+        "measures": [asdict(measure) for measure in sources.measures],
+        **{
+            document.value: snapshots.serialize_document(paper)
+            for document, paper in papers.items()
+        },
+    }
+    return json.dumps(snapshot, ensure_ascii=False)
 
 
-def paper(session: Session, year: int, document: GoalDocument) -> WholeDocument | None:
+def find_paper(session: Session, year: int, document: GoalDocument) -> WholeDocument | None:
     """Return a goal document, frozen or computed; None for a year without goals."""
-    found = plan(session, year)
-    if found is None or not found.goals:
+    goal_year = find_goal_year(session, year)
+    if goal_year is None or not goal_year.goals:
         return None
-    if found.final_at:
-        return snapshots.deserialize_document(json.loads(found.frozen)[document])
-    sources = Sources(session, found)
-    return live_paper(sources, document, live_areas(sources))
+    if goal_year.final_at:
+        return snapshots.deserialize_document(json.loads(goal_year.frozen)[document])
+    sources = Sources(session, goal_year)
+    return build_draft_paper(sources, document, compute_areas(sources))
 
 
 def find_public_paper(session: Session, year: int, document: GoalDocument) -> WholeDocument | None:
     """Return a document without the names that have become secret since it was frozen (rule O3)."""
-    stored = paper(session, year, document)
+    stored = find_paper(session, year, document)
     return secrecy.mask_paper(stored, list_secret_names(session)) if stored else None
 
 
-def chapters(session: Session, year: int, document: GoalDocument) -> list[Chapter]:
+def list_public_chapters(session: Session, year: int, document: GoalDocument) -> list[Chapter]:
     """Return a goal document's chapters for an annex; empty for a year without goals."""
     public_paper = find_public_paper(session, year, document)
     return list(public_paper.chapters) if public_paper else []
 
 
-def is_outdated(session: Session, found: GoalYear) -> bool:
+def is_outdated(session: Session, goal_year: GoalYear) -> bool:
     """Return whether a final year's socialt bokslut would differ if computed today."""
-    sources = Sources(session, found)
-    now = live_paper(sources, GoalDocument.ACCOUNTS, live_areas(sources))
-    return list(now.chapters) != chapters(session, found.year, GoalDocument.ACCOUNTS)
+    sources = Sources(session, goal_year)
+    current_paper = build_draft_paper(sources, GoalDocument.ACCOUNTS, compute_areas(sources))
+    return list(current_paper.chapters) != list_public_chapters(
+        session, goal_year.year, GoalDocument.ACCOUNTS
+    )
 
 
-def examples(session: Session, year: int) -> Sequence[GoodExample]:
+def list_examples(session: Session, year: int) -> Sequence[GoodExample]:
     """Return a year's examples, passed or not."""
     return session.scalars(select(GoodExample).filter_by(year=year).order_by(GoodExample.id)).all()
 
 
-def example(session: Session, year: int, example_id: int) -> GoodExample:
+def get_example(session: Session, year: int, example_id: int) -> GoodExample:
     """Return one example; raises NotFound."""
     return db.or_404(session.scalar(select(GoodExample).filter_by(year=year, id=example_id)))
 
 
-def waiting_examples(session: Session) -> Sequence[GoodExample]:
+def list_pending_examples(session: Session) -> Sequence[GoodExample]:
     """Return the examples that wait to be read or rewritten."""
     return db.execute(session, _select_waiting_examples()).scalars().all()
 
@@ -427,7 +483,9 @@ def _select_waiting_examples() -> db.Statement:
     return select(GoodExample).where(waiting).order_by(GoodExample.id)
 
 
-def readers(session: Session, found: GoodExample, *, chair: bool) -> list[organisation.SeatRow]:
+def list_eligible_readers(
+    session: Session, example: GoodExample, *, chair: bool
+) -> list[organisation.SeatRow]:
     """List the chairs, or else the office staff, who did not write the example."""
     if chair:
         board = organisation.get_board(session)
@@ -435,15 +493,15 @@ def readers(session: Session, found: GoodExample, *, chair: bool) -> list[organi
         seats = [seat for seat in seats if seat.role in CHAIRS]
     else:
         seats = organisation.list_office_seats(session, clock.today())
-    return [seat for seat in seats if seat.person_id not in found.access.writers]
+    return [seat for seat in seats if seat.person_id not in example.access.writers]
 
 
-def equivalents_file(session: Session, file_id: int) -> EquivalentsFile:
+def get_equivalents_file(session: Session, file_id: int) -> EquivalentsFile:
     """Return an imported SCB file; raises NotFound."""
     return db.or_404(session.get(EquivalentsFile, file_id))
 
 
-def unsaved_files(session: Session) -> Sequence[EquivalentsFile]:
+def list_unsaved_files(session: Session) -> Sequence[EquivalentsFile]:
     """Return the SCB files that are uploaded but not yet saved."""
-    asked = select(EquivalentsFile).filter_by(saved_at=None).order_by(EquivalentsFile.id)
-    return session.scalars(asked).all()
+    statement = select(EquivalentsFile).filter_by(saved_at=None).order_by(EquivalentsFile.id)
+    return session.scalars(statement).all()

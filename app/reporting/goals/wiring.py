@@ -12,11 +12,11 @@ from app.reporting.indicators.services import public_offers
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
-    blueprints = [part.pages for part in (routes, documents, examples, figures)]
-    for one in blueprints:
-        app.register_blueprint(one)
-    tasks.subscribe(examples.example_tasks)
-    public_offers.subscribe(documents.offers)
+    blueprints = [module.pages for module in (routes, documents, examples, figures)]
+    for blueprint in blueprints:
+        app.register_blueprint(blueprint)
+    tasks.subscribe(examples.list_example_tasks)
+    public_offers.subscribe(documents.list_public_offers)
     menu.add_item(
         app,
         "Verksamhetsår",
@@ -31,5 +31,5 @@ def init_app(app: Flask) -> None:
             "social_figures.scb",
             "good_examples.index",
         ),
-        covers=tuple(f"{one.name}." for one in blueprints),
+        covers=tuple(f"{blueprint.name}." for blueprint in blueprints),
     )

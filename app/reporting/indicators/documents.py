@@ -23,10 +23,10 @@ from app.kernel.text import sensitive
 from app.kernel.text.swedish import format_day
 from app.reporting.indicators import queries
 from app.reporting.indicators.domain import COMMENTS, DETAILS, OVERVIEW, Offer
-from app.reporting.indicators.domain.entries import ASKS, LABELS, Source
+from app.reporting.indicators.domain.entries import LABELS, NATIONAL_QUESTIONS, Source
 from app.reporting.indicators.domain.report import Report
 
-_TO_FILL = {
+_TEMPLATE_COLUMNS = {
     Source.NATIONAL: ("Riket", "Riket kvinnor", "Riket män"),
     Source.OWN: (
         *("Positiva svar", "Antal svar", "Kvinnor positiva", "Kvinnor antal svar"),
@@ -37,40 +37,40 @@ _TO_FILL = {
 
 def report_chapters(session: Session, year: int) -> list[Chapter]:
     """Return the year's report with the office's comments; nothing without results."""
-    return queries.report(session, year).chapters()
+    return queries.build_report(session, year).chapters()
 
 
-def sheet_to_fill(source: Source) -> list[tuple[str, ...]]:
+def build_paste_template(source: Source) -> list[tuple[str, ...]]:
     """Build the spreadsheet template: headings, and a row for each figure that can be pasted."""
     rows = [
         (str(ask.indicator), ask.group_word, ask.text)
-        if (ask := ASKS.get(key))
+        if (ask := NATIONAL_QUESTIONS.get(key))
         else ("", label.partition(":")[0], "Svarsfrekvens")
         for key, label in LABELS.items()
     ]
-    return [("Indikator", "Grupp", "Fråga", *_TO_FILL[source]), *rows]
+    return [("Indikator", "Grupp", "Fråga", *_TEMPLATE_COLUMNS[source]), *rows]
 
 
-def result_offers(session: Session, year: int) -> list[Offer]:
+def list_result_offers(session: Session, year: int) -> list[Offer]:
     """List the publishable parts of the indicator report; comments are a separate part."""
-    if year not in queries.years(session) or queries.compute_results(session, year).is_empty:
+    if year not in queries.list_years(session) or queries.compute_results(session, year).is_empty:
         return []
 
     def has_results(*, public: bool = True) -> bool:
         return not queries.compute_results(session, year, public=public).is_empty
 
-    def part(key: str, *, public: bool) -> list[Chapter]:
-        whole = queries.report(session, year, public=public)
-        bare = Report(whole.now, whole.before)
+    def build_chapters(key: str, *, public: bool) -> list[Chapter]:
+        report = queries.build_report(session, year, public=public)
+        without_comments = Report(report.now, report.before)
         if key == COMMENTS:
-            return whole.comment_chapters()
+            return report.comment_chapters()
         if not has_results(public=public):
             return []
         if key == OVERVIEW:
-            return [*bare.overview(), bare.method()]
-        return [*map(bare.chapter, bare.titles), bare.method()]
+            return [*without_comments.overview(), without_comments.method()]
+        return [*map(without_comments.chapter, without_comments.titles), without_comments.method()]
 
-    words = {
+    texts_by_key = {
         OVERVIEW: (
             "Enkäternas resultat",
             "Svarsfrekvens och ett diagram per svarsgrupp, med förra året och riket bredvid.",
@@ -80,38 +80,45 @@ def result_offers(session: Session, year: int) -> list[Offer]:
             "Varje fråga för kvinnor, män och insatser, och svaren på förbundets egna frågor.",
         ),
     }
-    if any(one.text for one in queries.comment_rows(session, year).values()):
-        told = "Vad förbundet säger om resultaten, ord för ord som kansliet har skrivit det."
-        words[COMMENTS] = ("Kommentarer till resultaten", told)
+    if any(comment.text for comment in queries.map_comments(session, year).values()):
+        comments_note = (
+            "Vad förbundet säger om resultaten, ord för ord som kansliet har skrivit det."
+        )
+        texts_by_key[COMMENTS] = ("Kommentarer till resultaten", comments_note)
     return [
         Offer(
             key,
-            *said,
-            partial(part, key, public=True),
-            preview=partial(part, key, public=False),
+            *title_and_note,
+            partial(build_chapters, key, public=True),
+            preview=partial(build_chapters, key, public=False),
             has_chapters=None if key == COMMENTS else has_results,
         )
-        for key, said in words.items()
+        for key, title_and_note in texts_by_key.items()
     ]
 
 
-def initiative_offers(session: Session, year: int) -> list[Offer]:
+def list_initiative_offers(session: Session, year: int) -> list[Offer]:
     """List the year's publishable initiatives, except those that may be secret (rule O2)."""
-    every = {
+    open_by_id = {
         initiative.id: initiative
         for initiative in initiatives.map_public_initiatives(session).values()
     }
-    of_year = [row for row in every.values() if row.starts_on.year <= year <= row.ends_on.year]
+    year_initiatives = [
+        row for row in open_by_id.values() if row.starts_on.year <= year <= row.ends_on.year
+    ]
 
     @cache
     def load() -> tuple[dict[int, reports.Schedule], list[PublicGrant]]:
-        ids = [key for row in of_year for key in initiatives.list_application_ids(row)]
-        schedules = {own.initiative.id: own for own in reports.load_schedules(session, of_year)}
+        ids = [key for row in year_initiatives for key in initiatives.list_application_ids(row)]
+        schedules = {
+            schedule.initiative.id: schedule
+            for schedule in reports.load_schedules(session, year_initiatives)
+        }
         return schedules, open_data_queries.list_public_grants(session, among=ids)
 
     def describe(initiative_id: int) -> list[Chapter]:
         schedules, grants = load()
-        return _initiative(session, schedules[initiative_id], grants, year)
+        return _build_initiative_chapters(session, schedules[initiative_id], grants, year)
 
     return [
         Offer(
@@ -120,64 +127,69 @@ def initiative_offers(session: Session, year: int) -> list[Offer]:
             "Insatsägare och beviljat belopp, och deltagare och mål enligt godkända rapporter.",
             partial(describe, initiative.id),
         )
-        for initiative in sorted(of_year, key=lambda initiative: initiative.name)
+        for initiative in sorted(year_initiatives, key=lambda initiative: initiative.name)
     ]
 
 
-def _initiative(
-    session: Session, own: reports.Schedule, every_grant: Sequence[PublicGrant], year: int
+def _build_initiative_chapters(
+    session: Session, schedule: reports.Schedule, all_grants: Sequence[PublicGrant], year: int
 ) -> list[Chapter]:
-    initiative = own.initiative
+    initiative = schedule.initiative
     ids = initiatives.list_application_ids(initiative)
-    grants = [grant for grant in every_grant if grant.application_id in ids]
-    purpose = next((one.summary for one in grants if one.open and one.summary), "")
+    grants = [grant for grant in all_grants if grant.application_id in ids]
+    purpose = next(
+        (candidate.summary for candidate in grants if candidate.open and candidate.summary), ""
+    )
     ledger = read_initiative(session, initiative)
-    of_year = ledger.total(Measure.GRANTED, year)
-    said = f"Insatsägare är {initiative.owner}."
+    year_ore = ledger.total(Measure.GRANTED, year)
+    summary = f"Insatsägare är {initiative.owner}."
     if open_data_queries.get_masked_application_ids(session).isdisjoint(
-        one.application_id for one in grants
+        candidate.application_id for candidate in grants
     ):
-        whole = format_kronor(ledger.total(Measure.GRANTED))
-        said += (
-            f" Förbundet har beviljat {format_kronor(of_year)} för {year} och {whole} sammanlagt."
+        total_text = format_kronor(ledger.total(Measure.GRANTED))
+        summary += (
+            f" Förbundet har beviljat {format_kronor(year_ore)} för {year} och {total_text} "
+            "sammanlagt."
         )
     # Use exactly the figures of the initiative's public page: two periods could be subtracted.
-    least = organisation.get_charter(session).smallest_group
-    results = reports.compute_public_results(session, own, least=least)
+    min_group_size = organisation.get_charter(session).smallest_group
+    results = reports.compute_public_results(session, schedule, least=min_group_size)
     reported = (
-        _reported(initiative.id, results)
+        _build_reported_parts(initiative.id, results)
         if results
         else ["Det finns inga deltagare eller mål att visa ännu."]
     )
-    texts = map(sensitive.mask_personal_numbers, filter(None, [purpose, said]))
+    texts = map(sensitive.mask_personal_numbers, filter(None, [purpose, summary]))
     return [Chapter("Om insatsen", (*texts, *reported))]
 
 
-def _reported(initiative_id: int, found: reports.InitiativeResults) -> Iterator[str | Table]:
-    period = f"{format_day(found.since)} till och med {format_day(found.until)}"
-    yield f"Insatsägaren har rapporterat från {period}. {found.results.summary()}".strip()
-    if found.attended:
-        yield f"Utbildningar och andra aktiviteter har haft {format_count(found.attended)} deltagare."
-    counted = tuple(
-        Row(key, COLUMNS[key], (build_count_cell(value),))
-        for key, value in found.results.whole.items()
-        if value != 0
+def _build_reported_parts(
+    initiative_id: int, reported: reports.InitiativeResults
+) -> Iterator[str | Table]:
+    period = f"{format_day(reported.since)} till och med {format_day(reported.until)}"
+    yield f"Insatsägaren har rapporterat från {period}. {reported.results.summary()}".strip()
+    if reported.attended:
+        yield f"Utbildningar och andra aktiviteter har haft {format_count(reported.attended)} deltagare."
+    count_rows = tuple(
+        Row(key, COLUMNS[key], (build_count_cell(count),))
+        for key, count in reported.results.whole.items()
+        if count != 0
     )
-    if counted:
-        columns, hidden = ("Vilka", "Antal"), found.results.hidden_note
-        yield Table(f"deltagare-{initiative_id}", "Deltagare", columns, counted, hidden)
+    if count_rows:
+        columns, hidden = ("Vilka", "Antal"), reported.results.hidden_note
+        yield Table(f"deltagare-{initiative_id}", "Deltagare", columns, count_rows, hidden)
     # An owner's text about a result may identify people, so only the verdict is shown.
     goals = tuple(
         Row(
-            str(at),
-            sensitive.mask_personal_numbers(one.text),
+            str(index),
+            sensitive.mask_personal_numbers(goal.text),
             (
-                Cell(sensitive.mask_personal_numbers(one.target)),
-                Cell(VERDICT_WORDS[one.verdict], mark=VERDICT_MARKS[one.verdict]),
+                Cell(sensitive.mask_personal_numbers(goal.target)),
+                Cell(VERDICT_WORDS[goal.verdict], mark=VERDICT_MARKS[goal.verdict]),
             ),
         )
-        for at, one in enumerate(found.goals)
-        if one.verdict
+        for index, goal in enumerate(reported.goals)
+        if goal.verdict
     )
     if goals:
         yield Table(f"mal-{initiative_id}", "Mål", ("Mål", "Målvärde", "Bedömning"), goals)

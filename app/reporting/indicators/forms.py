@@ -18,7 +18,7 @@ from app.kernel.http.forms import (
 )
 from app.kernel.text.parsing import ParseError
 from app.reporting.indicators.domain import entries, values
-from app.reporting.indicators.domain.entries import ASKS, LABELS, FigureEntry, Source
+from app.reporting.indicators.domain.entries import LABELS, NATIONAL_QUESTIONS, FigureEntry, Source
 
 COLUMNS = {Gender.ALL: "Alla", Gender.WOMEN: "Kvinnor", Gender.MEN: "Män"}
 
@@ -51,37 +51,52 @@ class TypedForm(InlineConflictForm):
 
     def entries(self, source: Source) -> dict[str, FigureEntry | None]:
         """Parse the entered figures by key, setting errors on rows that cannot be read."""
-        found = {}
+        entries_by_key = {}
         fractions = values.are_fractions(
-            one.data or "" for one in self if isinstance(one, TextField)
+            field.data or "" for field in self if isinstance(field, TextField)
         )
         for key, names in self.cells.items():
             parts = {gender: self[name].data or "" for gender, name in names.items()}
-            written = values.Written(key, parts, fractions=fractions)
+            row_figures = values.RowFigures(key, parts, fractions=fractions)
             try:
-                found[key] = written.entry(source)
+                entries_by_key[key] = row_figures.entry(source)
             except ParseError as error:
-                faults = [str(error)]
+                errors = [str(error)]
             else:  # nothing is dropped in silence
-                faults = written.dropped
-            row = f"Indikator {ASKS[key].indicator}" if key in ASKS else "Antal svar"
-            self[names[Gender.ALL]].errors = [f"{row}: {one}" for one in faults]
-        return found
+                errors = row_figures.dropped
+            row_label = (
+                f"Indikator {NATIONAL_QUESTIONS[key].indicator}"
+                if key in NATIONAL_QUESTIONS
+                else "Antal svar"
+            )
+            self[names[Gender.ALL]].errors = [f"{row_label}: {message}" for message in errors]
+        return entries_by_key
 
 
-def typed_form(keys: Sequence[str], source: Source, stored: Mapping[str, FigureEntry]) -> TypedForm:
+def build_typed_form(
+    keys: Sequence[str], source: Source, stored: Mapping[str, FigureEntry]
+) -> TypedForm:
     """Build the form for some figure keys, prefilled with the stored figures."""
     fields, cells = {}, {}
-    for at, key in enumerate(keys):
-        group = ASKS[key].group if key in ASKS else key.removeprefix(entries.RESPONSES)
-        apart = group in entries.BY_GENDER and (key in ASKS or source is Source.OWN)
-        cells[key] = {one: f"{one}-{at}" for one in (COLUMNS if apart else [Gender.ALL])}
+    for index, key in enumerate(keys):
+        group = (
+            NATIONAL_QUESTIONS[key].group
+            if key in NATIONAL_QUESTIONS
+            else key.removeprefix(entries.RESPONSES_PREFIX)
+        )
+        by_gender = group in entries.GROUPS_WITH_GENDER and (
+            key in NATIONAL_QUESTIONS or source is Source.OWN
+        )
+        cells[key] = {
+            column_gender: f"{column_gender}-{index}"
+            for column_gender in (COLUMNS if by_gender else [Gender.ALL])
+        }
         for gender, name in cells[key].items():
-            now = stored[key].words(source, gender) if key in stored else ""
-            fields[name] = TextField(f"{LABELS[key]} {COLUMNS[gender]}", limit=40, default=now)
-    now = entries.fingerprint(stored, keys)
+            current = stored[key].words(source, gender) if key in stored else ""
+            fields[name] = TextField(f"{LABELS[key]} {COLUMNS[gender]}", limit=40, default=current)
+    current = entries.fingerprint(stored, keys)
     return TypedForm.with_fields(
-        {**fields, "cells": cells, "fingerprint": now}, version=editing.content_version(now)
+        {**fields, "cells": cells, "fingerprint": current}, version=editing.content_version(current)
     )
 
 
@@ -104,9 +119,9 @@ class PublicForm(InlineConflictForm):
 
     def may_publish(self, chosen: Collection[str], changes: int) -> bool:
         """Refuse, once, to add to the public page from a page that is older than the choice."""
-        is_old = bool(self.changes.raw_data) and self.changes.data != changes
+        is_stale = bool(self.changes.raw_data) and self.changes.data != changes
         self.changes.data = changes
-        if is_old and set(self.keys.data or ()) - set(chosen):
+        if is_stale and set(self.keys.data or ()) - set(chosen):
             self.general_errors.append(
                 "Valet av vad som publiceras har ändrats sedan du öppnade sidan, och något kan ha "
                 "avpublicerats. Kontrollera valet och spara igen."
@@ -114,14 +129,18 @@ class PublicForm(InlineConflictForm):
             return False
         return True
 
-    def knows_of(self, surveys: Mapping[int, str]) -> bool:
+    def confirm_surveys_seen(self, surveys: Mapping[int, str]) -> bool:
         """Return whether the page had listed these surveys, and record them for the next."""
-        known, self.closed.data = self.closed.data or "", " ".join(map(str, surveys))
-        sent = self.closed.raw_data and self.keys.data
-        new = [title for key, title in surveys.items() if sent and str(key) not in known.split()]
+        seen_ids, self.closed.data = self.closed.data or "", " ".join(map(str, surveys))
+        is_submitted = self.closed.raw_data and self.keys.data
+        unseen_titles = [
+            title
+            for key, title in surveys.items()
+            if is_submitted and str(key) not in seen_ids.split()
+        ]
         self.general_errors += [
             f"{title} har stängts eller avpublicerats sedan du öppnade sidan. Sparar du igen "
             "publiceras den med resultaten."
-            for title in new
+            for title in unseen_titles
         ]
-        return not new
+        return not unseen_titles

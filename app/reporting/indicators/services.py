@@ -22,15 +22,15 @@ from app.reporting.surveys import queries as survey_queries
 from app.reporting.surveys import services as surveys
 from app.reporting.surveys.domain import SurveyEvent, SurveyState
 
-__all__ = ["choose_public", "comment", "enter", "offers", "public_offers"]
+__all__ = ["choose_public", "map_offers", "public_offers", "save_comment", "save_figures"]
 
-_note = audit_log.Recorder("indicators")
+_record_audit = audit_log.Recorder("indicators")
 
 public_offers: Hook[[Session, int], Sequence[Offer]] = Hook()
 """Answers with what of a year may be put on the public page; the office chooses among it."""
 
 
-def offers(session: Session, year: int) -> dict[str, Offer]:
+def map_offers(session: Session, year: int) -> dict[str, Offer]:
     """Return all that could be public of a year, by key, without secret names (rule O3)."""
 
     def mask(read: Callable[[], Sequence[Chapter]]) -> Callable[[], Sequence[Chapter]]:
@@ -42,28 +42,28 @@ def offers(session: Session, year: int) -> dict[str, Offer]:
             chapters=mask(offer.chapters),
             preview=mask(offer.preview) if offer.preview else None,
         )
-        for some in public_offers(session, year)
-        for offer in some
+        for subscriber_offers in public_offers(session, year)
+        for offer in subscriber_offers
     }
 
 
-def _locked(session: Session, year: int) -> IndicatorYear:
+def _lock_year(session: Session, year: int) -> IndicatorYear:
     """Lock and return the year's row, creating it if needed."""
     counters.lock(session, f"indicators.{year}")
-    row = queries.year_row(session, year) or IndicatorYear(year=year, public=[])
+    row = queries.find_indicator_year(session, year) or IndicatorYear(year=year, public=[])
     session.add(row)
     session.flush()
     return row
 
 
-def enter(
+def save_figures(
     session: Session,
     *,
     actor: Actor,
     year: int,
     source: Source,
-    given: Mapping[str, FigureEntry | None],
-    seen: str,
+    new_entries: Mapping[str, FigureEntry | None],
+    seen_fingerprint: str,
 ) -> int:
     """Replace figures by key, removing those given as None; return how many changed.
 
@@ -72,35 +72,35 @@ def enter(
     Raises:
         DomainError: ``indicators.impossible`` (rule SHARE), ``indicators.changed``.
     """
-    for entry in filter(None, given.values()):
-        if fault := entries.impossible(entry, source):
-            raise DomainError("indicators.impossible", what=fault)
-    row, before = _locked(session, year), queries.entries(session, year, source)
-    changed = {key: entry for key, entry in given.items() if entry != before.get(key)}
+    for entry in filter(None, new_entries.values()):
+        if error_text := entries.describe_impossible_entry(entry, source):
+            raise DomainError("indicators.impossible", what=error_text)
+    row, stored = _lock_year(session, year), queries.load_entries(session, year, source)
+    changed = {key: entry for key, entry in new_entries.items() if entry != stored.get(key)}
     if not changed:
         return 0
-    if seen != entries.fingerprint(before, given):
+    if seen_fingerprint != entries.fingerprint(stored, new_entries):
         raise DomainError("indicators.changed")
-    rows = queries.figure_rows(session, year, source)
+    rows = queries.map_figure_rows(session, year, source)
     for key in changed.keys() & rows.keys():
         session.delete(rows[key])
     session.flush()
     session.add_all(
-        IndicatorFigure(year=year, source=source, **asdict(one))
-        for one in filter(None, changed.values())
+        IndicatorFigure(year=year, source=source, **asdict(new_entry))
+        for new_entry in filter(None, changed.values())
     )
     replaced = [
-        (LABELS[key], "; ".join(before[key].words(source, one) for one in before[key].pairs))
+        (LABELS[key], "; ".join(stored[key].words(source, gender) for gender in stored[key].pairs))
         for key in changed
-        if key in before
+        if key in stored
     ]
     whose = "rikets" if source is Source.NATIONAL else "förbundets"
-    told = f"registrerade {whose} resultat {year}, {pluralize(len(changed), 'en rad', 'rader')}"
-    _note(session, actor, row, "entered", told, replaced=replaced)
+    message = f"registrerade {whose} resultat {year}, {pluralize(len(changed), 'en rad', 'rader')}"
+    _record_audit(session, actor, row, "entered", message, replaced=replaced)
     return len(changed)
 
 
-def comment(
+def save_comment(
     session: Session, *, actor: Actor, year: int, key: str, text: str, version: int
 ) -> None:
     """Create, edit or clear the comment on a chapter; a new one has version 0.
@@ -111,18 +111,18 @@ def comment(
     """
     if sensitive.find_personal_numbers(text):
         raise DomainError("indicators.personal_number", field="text")
-    whole, row = _locked(session, year), queries.comment_rows(session, year).get(key)
+    indicator_year, row = _lock_year(session, year), queries.map_comments(session, year).get(key)
     if row is None:
         row = IndicatorComment(year=year, key=key, text="")
         session.add(row)
         session.flush()
         version = row.version_id
-    earlier = editing.save(
+    changes = editing.save(
         session, row, {"text": text}, version=version, labels={"text": "Kommentar"}
     )
-    if earlier is not None:
-        told = f"kommenterade {report.heading(key).lower()} i indikatorrapporten {year}"
-        _note(session, actor, whole, "commented", told, **earlier)
+    if changes is not None:
+        message = f"kommenterade {report.chapter_heading(key).lower()} i indikatorrapporten {year}"
+        _record_audit(session, actor, indicator_year, "commented", message, **changes)
 
 
 def choose_public(session: Session, *, actor: Actor, year: int, keys: Collection[str]) -> None:
@@ -131,23 +131,25 @@ def choose_public(session: Session, *, actor: Actor, year: int, keys: Collection
     Raises:
         DomainError: ``indicators.not_offered``.
     """
-    row, offered = _locked(session, year), offers(session, year)
+    row, offered = _lock_year(session, year), map_offers(session, year)
     if not offered.keys() >= set(keys):
         raise DomainError("indicators.not_offered")
     if {OVERVIEW, DETAILS} & {*keys, *row.public}:
-        shown = bool({OVERVIEW, DETAILS} & set(keys))
-        state, event = _STEPS[shown]
-        for survey in survey_queries.every(session):
+        shows_results = bool({OVERVIEW, DETAILS} & set(keys))
+        state, event = _SURVEY_TRANSITIONS[shows_results]
+        for survey in survey_queries.list_surveys(session):
             # Last year's surveys are shown beside this year's, so they are locked too.
-            if survey.state is state and survey.year in {year, year - shown}:
-                surveys.advance(session, actor=actor, survey=survey, event=event)
+            if survey.state is state and survey.year in {year, year - shows_results}:
+                surveys.transition_survey(session, actor=actor, survey=survey, event=event)
     if set(keys) != set(row.public):
         row.public = [key for key in offered if key in keys]
-        what = join_words(offered[key].title for key in row.public) if keys else "ingenting"
-        _note(session, actor, row, "published", f"valde vad som publiceras om {year}: {what}")
+        titles = join_words(offered[key].title for key in row.public) if keys else "ingenting"
+        _record_audit(
+            session, actor, row, "published", f"valde vad som publiceras om {year}: {titles}"
+        )
 
 
-_STEPS = {
+_SURVEY_TRANSITIONS = {
     True: (SurveyState.CLOSED, SurveyEvent.PUBLISH),
     False: (SurveyState.PUBLISHED, SurveyEvent.WITHDRAW),
 }

@@ -14,8 +14,8 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.register_blueprint(entering.pages)
     app.register_blueprint(public.site)
-    services.public_offers.subscribe(documents.result_offers)
-    services.public_offers.subscribe(documents.initiative_offers)
+    services.public_offers.subscribe(documents.list_result_offers)
+    services.public_offers.subscribe(documents.list_initiative_offers)
     menu.add_item(
         app,
         "Verksamhetsår",

@@ -8,33 +8,37 @@ from typing import Any
 from app.association.organisation.domain import Letterhead, build_letterhead
 from app.kernel.text.table_writer import Row
 from app.reporting.surveys.domain import AskedQuestion, Group, pasting
-from app.reporting.surveys.domain.wording import GENDER_ANSWERS, WORDS, Voice
+from app.reporting.surveys.domain.wording import GENDER_ANSWERS, WORDS, Translator
 
-_LINE = 85  # characters; a line that breaks would put the best answer under the worst
+_MAX_LINE_LENGTH = 85  # characters; a line that breaks would put the best answer under the worst
 
 
-def _boxes(answers: Iterable[str], say: Voice) -> list[str]:
+def _format_checkboxes(answers: Iterable[str], voice: Translator) -> list[str]:
     """Format answers as checkboxes, keeping the Swedish word beside a translation for counting."""
-    boxes = ["☐ " + " – ".join(dict.fromkeys([say(text), say.mask(text)])) for text in answers]
+    boxes = ["☐ " + " – ".join(dict.fromkeys([voice(text), voice.mask(text)])) for text in answers]
     # From right to left, boxes on one line would change places with the Swedish words.
-    line = "     ".join(one.replace(" ", "\u00a0") for one in boxes)
-    below = say.language.direction == "rtl" or len(line) > _LINE
+    line = "     ".join(box.replace(" ", "\u00a0") for box in boxes)
+    is_stacked = voice.language.direction == "rtl" or len(line) > _MAX_LINE_LENGTH
     # One paragraph, which no page break parts. The template has a space without width after the
     # field: a field alone would become a paragraph for each line.
-    return ["\n".join(boxes) if below else line]
+    return ["\n".join(boxes) if is_stacked else line]
 
 
-def _worded(text: str, say: Voice) -> str:
+def _translate(text: str, voice: Translator) -> str:
     """Translate a text; a Swedish fallback in a right-to-left form keeps its full stop last."""
-    foreign = text and say.lacks(text) and say.language.direction == "rtl"
-    text = say(text)
-    return "\n".join(f"{line}\u200e" for line in text.splitlines() if line) if foreign else text
+    is_swedish_in_rtl = text and voice.lacks(text) and voice.language.direction == "rtl"
+    text = voice(text)
+    return (
+        "\n".join(f"{line}\u200e" for line in text.splitlines() if line)
+        if is_swedish_in_rtl
+        else text
+    )
 
 
-def form_context(
+def build_form_context(
     questions: Sequence[AskedQuestion],
     group: Group,
-    say: Voice,
+    voice: Translator,
     *,
     about: str,
     intro: str,
@@ -42,33 +46,39 @@ def form_context(
     today: date,
 ) -> dict[str, Any]:
     """Build the ENKAT template context for a paper survey form."""
-    asked = [
-        (f"{number}. {_worded(one.text, say)}", _worded(one.help, say), one.answers)
-        for number, one in enumerate(questions, 1)
+    form_questions = [
+        (
+            f"{number}. {_translate(question.text, voice)}",
+            _translate(question.help, voice),
+            question.answers,
+        )
+        for number, question in enumerate(questions, 1)
     ]
     if group.asks_gender:  # first, since the forms are sorted by it
-        asked.insert(0, (_worded(WORDS["gender"], say), "", tuple(GENDER_ANSWERS.values())))
-    told = [_worded(WORDS[name], say) for name in ("nameless", "free", "paper")]
+        form_questions.insert(
+            0, (_translate(WORDS["gender"], voice), "", tuple(GENDER_ANSWERS.values()))
+        )
+    notices = [_translate(WORDS[name], voice) for name in ("nameless", "free", "paper")]
     return {
         "forbund": build_letterhead(association),
         "dokumenttyp": "Enkät",
-        "organ": say.mask(group.name),
+        "organ": voice.mask(group.name),
         "datum": today.isoformat(),
         "dnr": "",
-        "rubrik": _worded(WORDS["heading"], say),
+        "rubrik": _translate(WORDS["heading"], voice),
         "galler": about,
-        "fran_hoger": say.language.direction == "rtl",
-        "inledning": [*filter(None, _worded(intro, say).splitlines()), *told],
+        "fran_hoger": voice.language.direction == "rtl",
+        "inledning": [*filter(None, _translate(intro, voice).splitlines()), *notices],
         "fragor": [
-            {"fraga": text, "forklaring": explained, "svar": _boxes(answers, say)}
-            for text, explained, answers in asked
+            {"fraga": text, "forklaring": help_text, "svar": _format_checkboxes(answers, voice)}
+            for text, help_text, answers in form_questions
         ],
     }
 
 
-def counting_rows(questions: Sequence[AskedQuestion]) -> list[Row]:
+def build_tally_rows(questions: Sequence[AskedQuestion]) -> list[Row]:
     """Build a tally sheet for paper forms, in the format that a bundle's page can parse."""
     rows: list[Row] = [[pasting.SHEETS_WORD]]
-    for answers, run in groupby(enumerate(questions, 1), key=lambda one: one[1].answers):
-        rows += [["Fråga", *answers], *([f"{number}. {one.text}"] for number, one in run)]
+    for answers, run in groupby(enumerate(questions, 1), key=lambda numbered: numbered[1].answers):
+        rows += [["Fråga", *answers], *([f"{number}. {question.text}"] for number, question in run)]
     return rows

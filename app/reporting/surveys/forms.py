@@ -30,29 +30,34 @@ from app.reporting.surveys.domain import (
     seems_best_first,
 )
 from app.reporting.surveys.domain.counting import SHEETS, Counts
-from app.reporting.surveys.domain.wording import field_of
+from app.reporting.surveys.domain.wording import translation_field_name
 
-_MOST = 100_000
-_YEAR = [
+_MAX_COUNT = 100_000
+_YEAR_VALIDATORS = [
     InputRequired("Skriv vilket år enkäten gäller."),
     NumberRange(2000, 2100, "Skriv året med fyra siffror, till exempel 2026."),
 ]
-_COUNT = [Optional(), NumberRange(0, _MOST, "Skriv ett antal mellan 0 och 100 000.")]
+_COUNT_VALIDATORS = [
+    Optional(),
+    NumberRange(0, _MAX_COUNT, "Skriv ett antal mellan 0 och 100 000."),
+]
 _OWN = "own"
 
 
-class _Named(Form):
+class _TitleAndYearForm(Form):
     title = TextField("Namn", "Skriv vad enkäten ska heta.", limit=100)
-    year = WholeNumberField("År", _YEAR, description="Det år som svaren ska redovisas på.")
+    year = WholeNumberField(
+        "År", _YEAR_VALIDATORS, description="Det år som svaren ska redovisas på."
+    )
 
 
-class NewForm(_Named):
+class NewForm(_TitleAndYearForm):
     """A new survey, and what it starts from."""
 
     start = RadioField("Börja med", [InputRequired("Välj vad enkäten ska börja med.")])
 
 
-class DetailsForm(_Named, EditForm):
+class DetailsForm(_TitleAndYearForm, EditForm):
     """A survey's title, year, introduction and last day."""
 
     intro = LongTextField(
@@ -73,7 +78,7 @@ class KeyFigureForm(EditForm):
 
     positive = WholeNumberField(
         "Hur många av de bästa svaren räknas till nyckeltalet?",
-        _COUNT,
+        _COUNT_VALIDATORS,
         description="Tomt betyder två, eller ett om alternativen är färre än fyra. Skriv 0 om "
         "inget svar är bättre än något annat.",
     )
@@ -93,24 +98,28 @@ class KeyFigureForm(EditForm):
     @classmethod
     def of(cls, question: AskedQuestion, version: int) -> Self:
         """Build the form, prefilled from a question unless it has been submitted."""
-        scales = {one.answers: key for key, one in catalogue.SCALES.items()}
-        usual = question.positive == _usually_positive(question.answers)
+        scales = {scale.answers: key for key, scale in catalogue.SCALES.items()}
+        has_default_positive = question.positive == _default_positive_count(question.answers)
         return cls(
             text=question.text,
             help=question.help,
             scale=scales.get(question.answers, _OWN),
             answers="" if question.answers in scales else "\n".join(question.answers),
             in_order=seems_best_first(question.answers),
-            positive=None if usual else question.positive,
+            positive=None if has_default_positive else question.positive,
             indicator=question.indicator or 0,
             version=version,
         )
 
-    def question(self, before: AskedQuestion) -> AskedQuestion:
+    def question(self, original: AskedQuestion) -> AskedQuestion:
         """Return the question with the entered values applied."""
-        typed = self.positive.data
-        positive = _usually_positive(before.answers) if typed is None else typed
-        return replace(before, positive=positive, indicator=self.indicator.data or None)
+        entered_positive = self.positive.data
+        positive = (
+            _default_positive_count(original.answers)
+            if entered_positive is None
+            else entered_positive
+        )
+        return replace(original, positive=positive, indicator=self.indicator.data or None)
 
 
 class QuestionForm(KeyFigureForm):
@@ -125,7 +134,9 @@ class QuestionForm(KeyFigureForm):
     scale = RadioField(
         "Svarsalternativ",
         [InputRequired("Välj svarsalternativ.")],
-        choices={key: ", ".join(one.answers) for key, one in catalogue.SCALES.items()}
+        choices={
+            key: ", ".join(scale_option.answers) for key, scale_option in catalogue.SCALES.items()
+        }
         | {_OWN: "Egna, som jag skriver här nedanför"},
     )
     answers = LongTextField(
@@ -139,31 +150,32 @@ class QuestionForm(KeyFigureForm):
         """Reject custom answers that would be ignored, or that seem to be in reverse order."""
         if field.data and self.scale.data != _OWN:
             raise ValidationError("Välj Egna här ovanför, eller töm rutan.")
-        counted = self.positive.data != 0 and not self.in_order.data
-        if counted and seems_best_first(typed := self._typed()):
+        needs_order_check = self.positive.data != 0 and not self.in_order.data
+        if needs_order_check and seems_best_first(custom_answers := self._parse_custom_answers()):
             raise ValidationError(
-                f"Nyckeltalet skulle räkna ”{typed[-1]}” som det bästa svaret. Vänd på ordningen, "
+                f"Nyckeltalet skulle räkna ”{custom_answers[-1]}” som det bästa svaret. Vänd "
+                "på ordningen, "
                 "så att det bästa står sist, eller kryssa i att den är rätt."
             )
 
-    def _typed(self) -> tuple[str, ...]:
-        return tuple(filter(None, map(_plain, (self.answers.data or "").splitlines())))
+    def _parse_custom_answers(self) -> tuple[str, ...]:
+        return tuple(filter(None, map(_clean_line, (self.answers.data or "").splitlines())))
 
-    def question(self, before: AskedQuestion) -> AskedQuestion:
+    def question(self, original: AskedQuestion) -> AskedQuestion:
         """Return the question with the entered values applied."""
         scale = catalogue.SCALES.get(self.scale.data)
-        answers = scale.answers if scale else self._typed()
-        text, explained = _plain(self.text.data or ""), _plain(self.help.data or "")
-        return super().question(replace(before, text=text, help=explained, answers=answers))
+        answers = scale.answers if scale else self._parse_custom_answers()
+        text, help_text = _clean_line(self.text.data or ""), _clean_line(self.help.data or "")
+        return super().question(replace(original, text=text, help=help_text, answers=answers))
 
 
-def _plain(line: str) -> str:
+def _clean_line(line: str) -> str:
     """Strip Word's bullet and hard spaces, so that equal wordings compare equal."""
     bullet = BULLET.match(line := line.strip())
     return " ".join(line[bullet.end() if bullet else 0 :].split()).replace(" ?", "?")
 
 
-def _usually_positive(answers: Sequence[str]) -> int:
+def _default_positive_count(answers: Sequence[str]) -> int:
     return 1 if len(answers) < 4 else 2  # noqa: PLR2004 -- as the field's description says
 
 
@@ -172,7 +184,7 @@ class AskedForm(InlineConflictForm):
 
     asked = WholeNumberField(
         "Antal tillfrågade",
-        _COUNT,
+        _COUNT_VALIDATORS,
         description="Alla som har fått länken eller en blankett. Ger svarsfrekvensen.",
     )
 
@@ -194,11 +206,13 @@ class LinkForm(AskedForm):
             raise ValidationError("Välj antingen en insats eller en annan indelning.")
 
 
-def translation_form(texts: Iterable[str], before: Mapping[str, str], version: int) -> EditForm:
+def build_translation_form(
+    texts: Iterable[str], translations: Mapping[str, str], version: int
+) -> EditForm:
     """Return a form with a field for each Swedish text."""
     fields = {
-        field_of(text): (LongTextField if "\n" in text else TextField)(
-            text, limit=2000, default=before.get(text)
+        translation_field_name(text): (LongTextField if "\n" in text else TextField)(
+            text, limit=2000, default=translations.get(text)
         )
         for text in texts
     }
@@ -215,21 +229,23 @@ class BundleForm(InlineConflictForm):
 
     @classmethod
     def of(
-        cls, group: Group, questions: Sequence[AskedQuestion], before: Counts, version: int
+        cls, group: Group, questions: Sequence[AskedQuestion], stored_counts: Counts, version: int
     ) -> Self:
         """Build the form for a group's questions, prefilled from a bundle's counts."""
-        empty = counting.nothing(group, questions)
-        labels = {SHEETS: (pasting.SHEETS_WORD,)} | {one.key: one.answers for one in questions}
-        counts = counting.together(empty, before)
+        empty = counting.build_zero_counts(group, questions)
+        labels = {SHEETS: (pasting.SHEETS_WORD,)} | {
+            question.key: question.answers for question in questions
+        }
+        counts = counting.merge_counts(empty, stored_counts)
         fields: dict[str, Any] = {"genders": tuple(map(Gender, counts)), "questions": questions}
         for gender, rows in counts.items():
             fields[f"pasted-{gender}"] = TextAreaField("Rader från Excel")
             fields |= {
-                f"{gender}-{key}-{at}": WholeNumberField(
-                    labels[key][at], _COUNT, default=number or None
+                f"{gender}-{key}-{answer_index}": WholeNumberField(
+                    labels[key][answer_index], _COUNT_VALIDATORS, default=number or None
                 )
                 for key, row in rows.items()
-                for at, number in enumerate(row)
+                for answer_index, number in enumerate(row)
             }
         form = cls.with_fields(fields, version=version)
         for gender in counts:
@@ -238,24 +254,30 @@ class BundleForm(InlineConflictForm):
 
     def cells(self, gender: str, key: str) -> list[Field]:
         """Return the fields of one row."""
-        return [one for one in self if one.name.rpartition("-")[0] == f"{gender}-{key}"]
+        return [field for field in self if field.name.rpartition("-")[0] == f"{gender}-{key}"]
 
     @property
     def counts(self) -> Counts:
         """The entered counts; an empty field counts as 0."""
-        keys = [SHEETS, *(one.key for one in self.questions)]
+        keys = [SHEETS, *(question.key for question in self.questions)]
         return {
-            gender.value: {key: [one.data or 0 for one in self.cells(gender, key)] for key in keys}
+            gender.value: {
+                key: [cell.data or 0 for cell in self.cells(gender, key)] for key in keys
+            }
             for gender in self.genders
         }
 
-    def take_pasted(self) -> bool:
+    def apply_pasted(self) -> bool:
         """Move pasted counts into the fields for review; return whether anything was pasted."""
-        pasted = {one: self[f"pasted-{one}"] for one in self.genders}
-        pasted = {one: field for one, field in pasted.items() if (field.data or "").strip()}
+        pasted = {each_gender: self[f"pasted-{each_gender}"] for each_gender in self.genders}
+        pasted = {
+            each_gender: field
+            for each_gender, field in pasted.items()
+            if (field.data or "").strip()
+        }
         for gender, field in pasted.items():
             try:
-                rows, unread = pasting.read_counts(field.data, self.questions)
+                rows, unread = pasting.parse_pasted_counts(field.data, self.questions)
             except DomainError as error:
                 field.errors = [format_error(error)]
                 continue
@@ -269,12 +291,14 @@ class BundleForm(InlineConflictForm):
     def adds_up(self) -> bool:
         """Return whether the counts are consistent, setting an error on each row that is not."""
         counts = self.counts
-        numbers = {one.key: number for number, one in enumerate(self.questions, 1)}
-        for gender, key in counting.faults(counts, self.questions):
-            whose = f"{GENDERS[Gender(gender)]}: " if gender in GENDERS else ""
+        numbers = {question.key: number for number, question in enumerate(self.questions, 1)}
+        for gender, key in counting.find_invalid_rows(counts, self.questions):
+            gender_prefix = f"{GENDERS[Gender(gender)]}: " if gender in GENDERS else ""
             if sheets := counts[gender][SHEETS][0]:
-                told = f"Fråga {numbers[key]} har {sum(counts[gender][key])} svar"
-                self.cells(gender, key)[0].errors = [f"{whose}{told} på {sheets} blanketter."]
+                problem = f"Fråga {numbers[key]} har {sum(counts[gender][key])} svar"
+                self.cells(gender, key)[0].errors = [
+                    f"{gender_prefix}{problem} på {sheets} blanketter."
+                ]
             else:
-                self.cells(gender, SHEETS)[0].errors = [f"{whose}Skriv antalet blanketter."]
+                self.cells(gender, SHEETS)[0].errors = [f"{gender_prefix}Skriv antalet blanketter."]
         return not self.summary_errors

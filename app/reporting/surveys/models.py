@@ -44,12 +44,12 @@ class Survey(Base):
     @property
     def groups(self) -> dict[str, Group]:
         """Return its groups by their keys."""
-        return {one["key"]: Group(**one) for one in self.group_list}
+        return {group_fields["key"]: Group(**group_fields) for group_fields in self.group_list}
 
     @property
     def questions(self) -> list[AskedQuestion]:
         """Return its questions, in their order."""
-        return [one.question for one in self.question_rows]
+        return [row.question for row in self.question_rows]
 
 
 class SurveyQuestion(Base):

@@ -12,46 +12,51 @@ from app.funding.initiatives.models import Initiative
 from app.funding.initiatives.queries import build_owned_filter
 from app.kernel.core import clock
 from app.kernel.database import db
-from app.reporting.surveys.domain import COUNTED, Questionnaire, SurveyState, questions_to
+from app.reporting.surveys.domain import (
+    COUNTED_STATES,
+    Questionnaire,
+    SurveyState,
+    filter_group_questions,
+)
 from app.reporting.surveys.domain.counting import (
     Answered,
     Counted,
+    count_forms,
     max_web_answers,
-    sheets_in,
-    together,
+    merge_counts,
 )
 from app.reporting.surveys.models import Survey, SurveyInvitation, SurveyQuestion
 
 
-def every(session: Session) -> Sequence[Survey]:
+def list_surveys(session: Session) -> Sequence[Survey]:
     """Return all surveys, the latest year first."""
     return session.scalars(select(Survey).order_by(Survey.year.desc(), Survey.id.desc())).all()
 
 
-def survey(session: Session, survey_id: int) -> Survey:
+def get_survey(session: Session, survey_id: int) -> Survey:
     """Return a survey; raises NotFound."""
     return db.or_404(session.get(Survey, survey_id))
 
 
-def lock(session: Session, found: Survey) -> None:
+def lock_survey_row(session: Session, survey: Survey) -> None:
     """Lock a survey's row and expire loaded data; raises NotFound if it was deleted."""
-    db.or_404(session.scalar(select(Survey.id).where(Survey.id == found.id).with_for_update()))
+    db.or_404(session.scalar(select(Survey.id).where(Survey.id == survey.id).with_for_update()))
     session.flush()
     session.expire_all()
 
 
-def named(session: Session, year: int, title: str) -> Survey | None:
+def find_survey_by_title(session: Session, year: int, title: str) -> Survey | None:
     """Return the year's survey with a title."""
     return session.scalar(select(Survey).where(Survey.year == year, Survey.title == title))
 
 
-def last_asked(session: Session, key: str, before: int) -> int | None:
+def find_last_year_asked(session: Session, key: str, before_year: int) -> int | None:
     """Return the latest year before another that has a question with this key."""
     statement = select(func.max(Survey.year)).join(Survey.question_rows)
-    return session.scalar(statement.where(SurveyQuestion.key == key, Survey.year < before))
+    return session.scalar(statement.where(SurveyQuestion.key == key, Survey.year < before_year))
 
 
-def overdue(session: Session) -> Sequence[Survey]:
+def list_overdue_surveys(session: Session) -> Sequence[Survey]:
     """Return the surveys that are open after their last day."""
     return db.execute(session, _select_overdue(today=clock.today())).scalars().all()
 
@@ -77,21 +82,27 @@ class Link:
     initiative_name: str | None
 
 
-def link(session: Session, code: str) -> Link | None:
-    return db.fetch_first(session, Link, _link(code=code))
+def find_link_by_code(session: Session, code: str) -> Link | None:
+    return db.fetch_first(session, Link, _select_link(code=code))
 
 
 @db.prepared
-def _link(*, code: str) -> db.Statement:
-    this = SurveyInvitation
-    own = (this.id, this.code, this.name, this.group.label("group"), this.survey_id)
-    said = (Survey.state, Survey.last_day, Survey.intro, Survey.translations)
+def _select_link(*, code: str) -> db.Statement:
+    invitation = SurveyInvitation
+    link_columns = (
+        invitation.id,
+        invitation.code,
+        invitation.name,
+        invitation.group.label("group"),
+        invitation.survey_id,
+    )
+    survey_columns = (Survey.state, Survey.last_day, Survey.intro, Survey.translations)
     return (
-        select(*own, *said, Initiative.name.label("initiative_name"))
-        .select_from(this)
+        select(*link_columns, *survey_columns, Initiative.name.label("initiative_name"))
+        .select_from(invitation)
         .join(Survey)
-        .outerjoin(Initiative, Initiative.id == this.initiative_id)
-        .where(this.code == code)
+        .outerjoin(Initiative, Initiative.id == invitation.initiative_id)
+        .where(invitation.code == code)
     )
 
 
@@ -103,16 +114,18 @@ def _select_counts(*, code: str) -> db.Statement:
 def is_full(session: Session, code: str) -> bool:
     """Say whether a link has reached its ceiling of answers on the web."""
     counts, asked_by_office = db.or_404(db.fetch_rows(session, _select_counts(code=code)).first())
-    return sheets_in(counts) >= max_web_answers(asked_by_office)
+    return count_forms(counts) >= max_web_answers(asked_by_office)
 
 
-def questionnaire(session: Session, survey_id: int, group: str) -> Questionnaire:
+def load_questionnaire(session: Session, survey_id: int, group: str) -> Questionnaire:
     """Return a group with its questions, in their order."""
-    found = survey(session, survey_id)
-    return Questionnaire(found.groups[group], tuple(questions_to(group, found.questions)))
+    stored_survey = get_survey(session, survey_id)
+    return Questionnaire(
+        stored_survey.groups[group], tuple(filter_group_questions(group, stored_survey.questions))
+    )
 
 
-def open_links(session: Session, initiative_id: int) -> Sequence[SurveyInvitation]:
+def list_open_links(session: Session, initiative_id: int) -> Sequence[SurveyInvitation]:
     """Return an initiative's links to surveys that are open."""
     return session.scalars(
         select(SurveyInvitation)
@@ -124,17 +137,17 @@ def open_links(session: Session, initiative_id: int) -> Sequence[SurveyInvitatio
 
 def list_overused_links(session: Session, survey: Survey) -> list[SurveyInvitation]:
     """Return the links that are full, or have more web answers than the office says were asked."""
-    own = select(SurveyInvitation.id, SurveyInvitation.counts).filter_by(survey_id=survey.id)
-    sheets = {row.id: sheets_in(row.counts) for row in session.execute(own)}
+    statement = select(SurveyInvitation.id, SurveyInvitation.counts).filter_by(survey_id=survey.id)
+    form_counts = {row.id: count_forms(row.counts) for row in session.execute(statement)}
     return [
         link
         for link in survey.invitations
-        if sheets[link.id] >= link.max_web_answers
-        or (link.asked_by_office is not None and sheets[link.id] > link.asked_by_office)
+        if form_counts[link.id] >= link.max_web_answers
+        or (link.asked_by_office is not None and form_counts[link.id] > link.asked_by_office)
     ]
 
 
-def to_hand_out(session: Session, person_id: int) -> Sequence[SurveyInvitation]:
+def list_links_to_hand_out(session: Session, person_id: int) -> Sequence[SurveyInvitation]:
     """Return the open links of a person's initiatives that lack the number who were asked."""
     return session.scalars(
         select(SurveyInvitation)
@@ -147,7 +160,7 @@ def to_hand_out(session: Session, person_id: int) -> Sequence[SurveyInvitation]:
     ).all()
 
 
-def with_participants(session: Session, year: int) -> Sequence[Initiative]:
+def list_initiatives_with_participants(session: Session, year: int) -> Sequence[Initiative]:
     """Return the initiatives that have participants in a year."""
     return session.scalars(
         select(Initiative)
@@ -157,34 +170,39 @@ def with_participants(session: Session, year: int) -> Sequence[Initiative]:
     ).all()
 
 
-def counted_years(session: Session) -> list[int]:
+def list_counted_years(session: Session) -> list[int]:
     """Return the years that have a survey that has closed, the latest first."""
-    years = select(Survey.year).where(Survey.state.in_(COUNTED)).distinct()
+    years = select(Survey.year).where(Survey.state.in_(COUNTED_STATES)).distinct()
     return list(session.scalars(years.order_by(Survey.year.desc())))
 
 
-def counted(session: Session, *years: int) -> list[Counted]:
+def load_counted_surveys(session: Session, *years: int) -> list[Counted]:
     """Return the surveys of some years that have closed, with their counts (rule ANON)."""
-    links = selectinload(Survey.invitations)
-    found = session.scalars(
+    load_links = selectinload(Survey.invitations)
+    closed_surveys = session.scalars(
         select(Survey)
-        .where(Survey.year.in_(years), Survey.state.in_(COUNTED))
-        .options(selectinload(Survey.question_rows), links.selectinload(SurveyInvitation.bundles))
+        .where(Survey.year.in_(years), Survey.state.in_(COUNTED_STATES))
+        .options(
+            selectinload(Survey.question_rows), load_links.selectinload(SurveyInvitation.bundles)
+        )
         .order_by(Survey.year, Survey.id)
     ).all()
-    asked = select(
+    statement = select(
         SurveyInvitation.id, SurveyInvitation.counts, SurveyInvitation.counts_at_closing
-    ).where(SurveyInvitation.survey_id.in_([one.id for one in found]))
-    by_link = {row.id: row for row in session.execute(asked)} if found else {}
+    ).where(SurveyInvitation.survey_id.in_([survey.id for survey in closed_surveys]))
+    counts_by_link = {row.id: row for row in session.execute(statement)} if closed_surveys else {}
 
-    def answered(link: SurveyInvitation) -> Answered:
-        row, paper = by_link[link.id], together(*(bundle.counts for bundle in link.bundles))
+    def to_answered(link: SurveyInvitation) -> Answered:
+        row, paper = (
+            counts_by_link[link.id],
+            merge_counts(*(bundle.counts for bundle in link.bundles)),
+        )
         return Answered(
             link.group,
             link.initiative_id,
             link.name,
             link.asked,
-            together(row.counts, paper),
+            merge_counts(row.counts, paper),
             paper_counts=paper,
             counts_at_closing=row.counts_at_closing,
             is_left_out=link.left_out_on is not None,
@@ -192,13 +210,13 @@ def counted(session: Session, *years: int) -> list[Counted]:
 
     return [
         Counted(
-            one.id,
-            one.year,
-            one.title,
-            one.state,
-            tuple(one.groups.values()),
-            tuple(one.questions),
-            tuple(map(answered, one.invitations)),
+            survey.id,
+            survey.year,
+            survey.title,
+            survey.state,
+            tuple(survey.groups.values()),
+            tuple(survey.questions),
+            tuple(map(to_answered, survey.invitations)),
         )
-        for one in found
+        for survey in closed_surveys
     ]

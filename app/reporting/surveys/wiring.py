@@ -14,8 +14,8 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.register_blueprint(answering.pages)
-    tasks.subscribe(routes.tasks)
-    initiative_panels.subscribe(links.panel)
+    tasks.subscribe(routes.list_survey_tasks)
+    initiative_panels.subscribe(links.build_initiative_panel)
     menu.add_item(
         app,
         "Verksamhetsår",

@@ -39,7 +39,7 @@ from app.kernel.database.counters import Counter
 from app.kernel.mail.outbox import OutboxMessage
 from app.meetings.agenda.domain import NOT_OVER, MeetingEvent, MeetingState
 from app.meetings.agenda.models import Meeting
-from app.reporting.annual_report.domain import KIND_WORDS
+from app.reporting.annual_report.domain import KIND_LABELS
 from app.reporting.annual_report.models import YearDocument, YearSection
 from app.site.dashboard.domain import Happening
 
@@ -198,7 +198,7 @@ def _of_the_year() -> list[Any]:
         )
         .correlate(AuditEntry)
     )
-    kind = case(*((YearDocument.kind == one, f"{words} ") for one, words in KIND_WORDS.items()))
+    kind = case(*((YearDocument.kind == one, f"{words} ") for one, words in KIND_LABELS.items()))
     title = select(kind + cast(YearDocument.year, String))
     named = {
         YearDocument: title,

@@ -28,7 +28,7 @@ def plain(text: str) -> str:
 def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, tmp_path):
     clock.stop("2026-10-14T09:30")
     loading.load(db_session)
-    found = queries.find(db_session, PaperKind.ANNUAL, 2024)
+    found = queries.find_document(db_session, PaperKind.ANNUAL, 2024)
     db_session.execute(delete(PdfExport).where(PdfExport.source_id != found.final_id))  # the queue
     db_session.commit()
 
@@ -36,9 +36,9 @@ def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, 
 
     db_session.expire_all()
     assert found.state is DocumentState.AUDITED
-    assert services.draft_of(db_session, found).flaws == []
-    assert services.changed_since(db_session, found) is None
-    assert sum(bool(one.granted) for one in queries.discharges(db_session, 2024)) == 3
+    assert services.build_draft(db_session, found).flaws == []
+    assert services.find_changes_since_freeze(db_session, found) is None
+    assert sum(bool(one.granted) for one in queries.list_discharge_rows(db_session, 2024)) == 3
 
     (word := tmp_path / "2024.docx").write_bytes(files.read_content(found.final))
     assert OpenXmlValidator().validate(word).errors == []
@@ -48,7 +48,7 @@ def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, 
     assert ["Summa", "222", "130", "92", "92", "28", "130"] in rows
     assert ["Ingrid Sandahl", "Ordförande"] in [row[:2] for row in rows]
 
-    pdf = files.read_content(queries.best_file(db_session, found))
+    pdf = files.read_content(queries.get_final_file(db_session, found))
     assert check_seal(pdf).valid
     assert faults(pdf) == []
     pages = [one.extract_text() for one in pypdf.PdfReader(BytesIO(pdf)).pages]

@@ -11,7 +11,7 @@ from app.kernel.core.actor import Actor, Role, has_role, is_auditor, is_board, i
 from app.kernel.core.state_machine import StateMachine, Transition
 from app.kernel.text.swedish import format_day
 
-KIND_WORDS = {
+KIND_LABELS = {
     PaperKind.PLAN: "Verksamhetsplan och budget",
     PaperKind.INTERIM: "Delårsrapport",
     PaperKind.ANNUAL: "Årsredovisning",
@@ -21,19 +21,19 @@ KIND_PATHS = {
     PaperKind.INTERIM: "delarsrapport",
     PaperKind.ANNUAL: "arsredovisning",
 }
-THE_KIND = {
+KIND_DEFINITE_FORMS = {
     PaperKind.PLAN: "verksamhetsplanen",
     PaperKind.INTERIM: "delårsrapporten",
     PaperKind.ANNUAL: "årsredovisningen",
 }
 
 
-def title(kind: PaperKind, year: int) -> str:
+def format_title(kind: PaperKind, year: int) -> str:
     """Return "Årsredovisning 2024"."""
-    return f"{KIND_WORDS[kind]} {year}"
+    return f"{KIND_LABELS[kind]} {year}"
 
 
-def path(kind: PaperKind, year: int) -> str:
+def document_path(kind: PaperKind, year: int) -> str:
     """Return the URL path of a document's page."""
     return f"/aret/{year}/{KIND_PATHS[kind]}"
 
@@ -49,7 +49,7 @@ class DocumentState(StrEnum):
     CLOSED = "closed"
 
 
-STATE_WORDS = {
+STATE_LABELS = {
     DocumentState.DRAFTING: "Utkast",
     DocumentState.PROPOSED: "Låst förslag",
     DocumentState.ADOPTED: "Fastställd",
@@ -63,13 +63,13 @@ STATE_MARKS = dict.fromkeys(DocumentState, "done") | {
 }
 
 
-def has_reached(state: DocumentState, wanted: DocumentState) -> bool:
+def has_reached(state: DocumentState, target_state: DocumentState) -> bool:
     """Return whether a state is at or past the target state."""
     order = list(DocumentState)
-    return order.index(state) >= order.index(wanted)
+    return order.index(state) >= order.index(target_state)
 
 
-def follows_books(kind: PaperKind, state: DocumentState) -> bool:
+def must_match_books(kind: PaperKind, state: DocumentState) -> bool:
     """Return whether a frozen document should agree with today's figures.
 
     An adopted plan or delårsrapport is expected to become outdated during the year.
@@ -79,7 +79,7 @@ def follows_books(kind: PaperKind, state: DocumentState) -> bool:
     return state is DocumentState.PROPOSED
 
 
-def last_year_to_begin(kind: PaperKind, today: date) -> int:
+def latest_allowed_year(kind: PaperKind, today: date) -> int:
     """Return the latest year that a document can be about: only a plan looks ahead."""
     return today.year + (kind is PaperKind.PLAN)
 
@@ -126,7 +126,7 @@ DOCUMENT_MACHINE: StateMachine[DocumentState, DocumentEvent, None] = StateMachin
 )
 
 
-def proposal(kind: PaperKind, year: int) -> tuple[str, ...]:
+def build_proposed_clauses(kind: PaperKind, year: int) -> tuple[str, ...]:
     """Return the att-satser proposed to the board; the first one adopts the document."""
     if kind is PaperKind.PLAN:
         return (
@@ -134,14 +134,14 @@ def proposal(kind: PaperKind, year: int) -> tuple[str, ...]:
             "skicka verksamhetsplanen och budgeten till medlemmarna",
         )
     return (
-        f"fastställa {THE_KIND[kind]} för {year}",
-        f"överlämna {THE_KIND[kind]} till revisorerna och medlemmarna",
+        f"fastställa {KIND_DEFINITE_FORMS[kind]} för {year}",
+        f"överlämna {KIND_DEFINITE_FORMS[kind]} till revisorerna och medlemmarna",
     )
 
 
-def background(kind: PaperKind, year: int) -> str:
+def build_agenda_background(kind: PaperKind, year: int) -> str:
     """Return the background text that precedes the proposal on the agenda."""
-    after = {
+    kind_text = {
         PaperKind.PLAN: (
             "Budgeten ska fastställas senast den 30 november, efter samråd med medlemmarna."
         ),
@@ -151,10 +151,13 @@ def background(kind: PaperKind, year: int) -> str:
             "den, och varje medlem prövar frågan om ansvarsfrihet för styrelsen."
         ),
     }[kind]
-    return f"Kansliet har upprättat ett förslag till {KIND_WORDS[kind].lower()} för {year}. {after}"
+    return (
+        f"Kansliet har upprättat ett förslag till {KIND_LABELS[kind].lower()} för {year}. "
+        f"{kind_text}"
+    )
 
 
-def decided_in(paragraph_label: str, day: date) -> str:
+def format_decision_reference(paragraph_label: str, day: date) -> str:
     """Return "§ 12 den 24 mars 2025"."""
     return f"{paragraph_label} den {format_day(day)}"
 
@@ -180,18 +183,21 @@ class Signatory:
     member: str = ""
 
 
-def awaited(
-    then: Collection[Signatory], now: Collection[Signatory], answered: Collection[int], signed: int
+def list_awaited_signers(
+    regulars_at_adoption: Collection[Signatory],
+    current_regulars: Collection[Signatory],
+    answered_ids: Collection[int],
+    signature_count: int,
 ) -> list[Signatory]:
     """List the regulars at adoption who are still regulars and have not signed (rule F22).
 
     A member whose term has ended is not waited for. If that leaves no signature at all, today's
     board signs.
     """
-    decided = {one.person_id for one in then}
-    open_ones = [one for one in now if one.person_id not in answered]
-    staying = [one for one in open_ones if one.person_id in decided]
-    return staying if staying or signed else open_ones
+    adopter_ids = {regular.person_id for regular in regulars_at_adoption}
+    unanswered = [regular for regular in current_regulars if regular.person_id not in answered_ids]
+    remaining_adopters = [regular for regular in unanswered if regular.person_id in adopter_ids]
+    return remaining_adopters if remaining_adopters or signature_count else unanswered
 
 
 def is_frozen(_actor: Actor | None, obj: object | None) -> bool:

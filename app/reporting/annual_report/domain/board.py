@@ -55,9 +55,9 @@ def _merge_terms(terms: Iterable[Term], year: int) -> list[Term]:
 
 def _describe_period(term: Term, year: int) -> str:
     """Return "från 1 juli", "till 30 juni" or both; nothing for the whole year."""
-    words = []
+    phrases = []
     if term.starts_on > date(year, 1, 1):
-        words.append(f"från {format_day(term.starts_on, 'd MMMM')}")
+        phrases.append(f"från {format_day(term.starts_on, 'd MMMM')}")
     if term.ends_on < date(year, 12, 31):
-        words.append(f"till {format_day(term.ends_on, 'd MMMM')}")
-    return capfirst(" ".join(words))
+        phrases.append(f"till {format_day(term.ends_on, 'd MMMM')}")
+    return capfirst(" ".join(phrases))

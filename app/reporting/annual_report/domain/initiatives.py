@@ -172,13 +172,13 @@ def _describe_participants(cells: Mapping[str, Cell]) -> Iterator[str]:
             for name, word in (("women", "kvinnor"), ("men", "män"))
             if name in counts
         )
-        among = f", varav {genders}" if genders else ""
-        yield f"Under redovisningsperioden hade insatsen {counts['participants']} deltagare{among}."
+        breakdown = f", varav {genders}" if genders else ""
+        yield f"Under redovisningsperioden hade insatsen {counts['participants']} deltagare{breakdown}."
     if "ended" in counts:
-        among = (
+        breakdown = (
             f", varav {counts['to_work']} till arbete eller studier" if "to_work" in counts else ""
         )
-        yield f"Av deltagarna avslutades {counts['ended']}{among}."
+        yield f"Av deltagarna avslutades {counts['ended']}{breakdown}."
     if "volume" in counts:
         yield f"{counts['volume']} deltagare är redovisade bara som antal."
 

@@ -11,7 +11,7 @@ from app.kernel.text.rich_text import RichText, has_own_blocks
 _LABEL = re.compile(r"not\s*(\d+)\b[\s.:–—-]*", re.IGNORECASE)
 _HEADING = re.compile(r"\s*(?:#{1,6}\s+(.+)|\*\*(not\s*\d.*)\*\*\s*)", re.IGNORECASE)
 _REFERENCE = re.compile(r"\bnot\s+(\d{1,3})\b", re.IGNORECASE)
-COMMENT = "Kommentar till noterna"
+COMMENT_HEADING = "Kommentar till noterna"
 
 
 class OwnNote(NamedTuple):
@@ -47,10 +47,10 @@ def _split_blocks(blocks: Iterable[Block]) -> tuple[str, list[OwnNote]]:
     headings: list[str] = []
     bodies: list[list[Block]] = [[]]
     for block in blocks:
-        words = "" if "tabell" in block else block.get("stycke", "")
-        is_bold = {"fran": 0, "till": len(words), "fet": True} in block.get("utseende", ())
-        if "mellanrubrik" in block or (is_bold and has_note_label(words)):
-            headings.append(block.get("mellanrubrik") or words)
+        paragraph_text = "" if "tabell" in block else block.get("stycke", "")
+        is_bold = {"fran": 0, "till": len(paragraph_text), "fet": True} in block.get("utseende", ())
+        if "mellanrubrik" in block or (is_bold and has_note_label(paragraph_text)):
+            headings.append(block.get("mellanrubrik") or paragraph_text)
             bodies.append([])
         else:
             bodies[-1].append(block)
@@ -66,8 +66,8 @@ def number_notes(notes: Iterable[OwnNote], computed: Iterable[Part]) -> Iterator
     labels = (_LABEL.match(table.caption) for table in iter_tables([Chapter("", tuple(computed))]))
     last_number = max((int(label[1]) for label in labels if label), default=0)
     for number, note in enumerate(notes, start=last_number + 1):
-        typed = _LABEL.match(note.heading)
-        name = note.heading[typed.end() :] if typed else note.heading
+        typed_label = _LABEL.match(note.heading)
+        name = note.heading[typed_label.end() :] if typed_label else note.heading
         yield Caption(f"Not {number}. {name}" if name else f"Not {number}")
         yield from note.parts
 
@@ -85,5 +85,5 @@ def describe_references(text: str, notes: Sequence[Part]) -> Iterator[str]:
     }
     lines = (line for line in text.split("\n") if not _HEADING.fullmatch(line))
     for number in dict.fromkeys(map(int, _REFERENCE.findall("\n".join(lines)))):
-        today = f"som nu är ”{names[number]}”" if number in names else "som inte finns"
-        yield f"Texten hänvisar till not {number}, {today}. Kontrollera att numret stämmer."
+        description = f"som nu är ”{names[number]}”" if number in names else "som inte finns"
+        yield f"Texten hänvisar till not {number}, {description}. Kontrollera att numret stämmer."

@@ -32,7 +32,7 @@ _ANNEX_LABEL = re.compile(r"^bilaga\s*\d+[\s.:–—-]+(?=\S)", re.IGNORECASE)
 
 
 @dataclass(frozen=True, slots=True)
-class Usual:
+class SectionTemplate:
     """A section that a new document has; ``exhibits`` are the tables that follow its prose."""
 
     key: str
@@ -43,33 +43,35 @@ class Usual:
     required: bool = False
 
 
-def _computed(key: str, hint: str = "", level: int = 1) -> Usual:
+def _computed_section(key: str, hint: str = "", level: int = 1) -> SectionTemplate:
     hint = hint or "Tabellen räknas fram. Skriv bara om den behöver en kommentar."
-    return Usual(key, HEADINGS[key], hint, level, (key,))
+    return SectionTemplate(key, HEADINGS[key], hint, level, (key,))
 
 
-def _asked(key: str, heading: str, hint: str, *exhibits: str, level: int = 2) -> Usual:
-    return Usual(key, heading, hint, level, exhibits, required=True)
+def _required_section(
+    key: str, heading: str, hint: str, *exhibits: str, level: int = 2
+) -> SectionTemplate:
+    return SectionTemplate(key, heading, hint, level, exhibits, required=True)
 
 
-_ADMINISTRATION = Usual(
+_ADMINISTRATION = SectionTemplate(
     "administration",
     "Förvaltningsberättelse",
     "Några rader om förbundet: medlemmarna, uppdraget och hur det finansieras.",
 )
-_EVENTS = _asked(
+_EVENTS = _required_section(
     "events",
     "Händelser av väsentlig betydelse",
     "Det som har hänt under perioden eller efter dess slut och som en läsare behöver veta.",
 )
-_ECONOMY = _asked(
+_ECONOMY = _required_section(
     "economy",
     "God ekonomisk hushållning och ekonomisk ställning",
     "Om målen för verksamheten och ekonomin nås, och hur det egna kapitalet står sig.",
     GOALS,
     "costs",
 )
-_NOTES = _computed(
+_NOTES = _computed_section(
     "notes",
     "Noterna räknas fram. Varje rubrik som du skriver här blir en egen not, som får nästa lediga "
     "nummer. Text utan rubrik blir en kommentar efter noterna.",
@@ -77,45 +79,45 @@ _NOTES = _computed(
 
 OUTLINES = {
     PaperKind.ANNUAL: (
-        Usual("foreword", "Ordföranden har ordet", "Ett förord, om ni vill ha ett."),
+        SectionTemplate("foreword", "Ordföranden har ordet", "Ett förord, om ni vill ha ett."),
         _ADMINISTRATION,
-        _computed("overview", level=2),
-        _asked(
+        _computed_section("overview", level=2),
+        _required_section(
             "conditions",
             "Viktiga förhållanden för resultat och ekonomisk ställning",
             "Det som påverkar bedömningen men inte syns i räkningarna: omvärld, risker, åtaganden.",
         ),
         _EVENTS,
-        _asked(
+        _required_section(
             "governance",
             "Styrning och uppföljning av verksamheten",
             "Hur styrelsen styr, följer upp insatserna och sköter den interna kontrollen.",
             BOARD,
         ),
         _ECONOMY,
-        _asked(
+        _required_section(
             "balance",
             "Balanskravsresultat",
             "Utredningen räknas fram. Skriv hur ett nytt eller tidigare underskott återställs, "
             "eller bara: ”Balanskravsresultatet är {{balanskravsresultat}}.”",
             "balance_requirement",
         ),
-        _asked(
+        _required_section(
             "staff",
             "Väsentliga personalförhållanden",
             "Hur många som är anställda, eller att förbundet saknar egen personal.",
         ),
-        _asked("outlook", "Förväntad utveckling", "Vad som väntar de närmaste åren."),
-        _computed("income_statement"),
-        _computed("balance_sheet"),
-        _asked(
+        _required_section("outlook", "Förväntad utveckling", "Vad som väntar de närmaste åren."),
+        _computed_section("income_statement"),
+        _computed_section("balance_sheet"),
+        _required_section(
             "pledges",
             "Panter och ansvarsförbindelser",
             "Det som förbundet har pantsatt eller gått i borgen för. Oftast räcker: "
             "”Förbundet har inga panter eller ansvarsförbindelser.”",
         ),
-        _computed("cash_flow"),
-        _asked(
+        _computed_section("cash_flow"),
+        _required_section(
             "principles",
             "Redovisningsprinciper",
             "Vilken lag och vilka rekommendationer som följs, när bidragen blir intäkt, och om "
@@ -123,55 +125,61 @@ OUTLINES = {
             level=1,
         ),
         _NOTES,
-        _computed("operating"),
-        _computed("investments"),
+        _computed_section("operating"),
+        _computed_section("investments"),
     ),
     PaperKind.INTERIM: (
         _ADMINISTRATION,
         _EVENTS,
         _ECONOMY,
-        _asked(
+        _required_section(
             "forecast",
             "Prognos för helåret",
             "Hur året väntas sluta jämfört med budgeten, och vad styrelsen gör åt avvikelser.",
             "operating",
         ),
-        _computed("income_statement"),
-        _computed("balance_sheet"),
+        _computed_section("income_statement"),
+        _computed_section("balance_sheet"),
         _NOTES,
     ),
     PaperKind.PLAN: (
-        _asked(
+        _required_section(
             "purpose", "Förbundets uppdrag", "Medlemmarna, ändamålet och målgrupperna.", level=1
         ),
-        Usual("needs", "Omvärld och behov", "De behov som medlemmarna ser inför året."),
-        _asked(
+        SectionTemplate("needs", "Omvärld och behov", "De behov som medlemmarna ser inför året."),
+        _required_section(
             "goals", "Mål och inriktning", "Vad förbundet ska uppnå under året.", GOALS, level=1
         ),
-        _computed("planned", "Vilka insatser som fortsätter, och vad det finns utrymme för."),
-        Usual("followup", "Uppföljning", "Hur och när styrelsen följer målen och ekonomin."),
-        _computed("budget", "Vad budgeten bygger på, och hur det egna kapitalet används."),
-        _computed("contributions"),
+        _computed_section(
+            "planned", "Vilka insatser som fortsätter, och vad det finns utrymme för."
+        ),
+        SectionTemplate(
+            "followup", "Uppföljning", "Hur och när styrelsen följer målen och ekonomin."
+        ),
+        _computed_section("budget", "Vad budgeten bygger på, och hur det egna kapitalet används."),
+        _computed_section("contributions"),
     ),
 }
-OWN = Usual("", "", "Ett eget avsnitt. Det följer med till nästa års dokument.")
-_OWN_ANNEX = Usual(
+CUSTOM_SECTION = SectionTemplate(
+    "", "", "Ett eget avsnitt. Det följer med till nästa års dokument."
+)
+_CUSTOM_ANNEX = SectionTemplate(
     "", "", "En egen bilaga. Rubriken och texten följer med till nästa års dokument."
 )
 _ANNEX_PREFIX = "annex-"
 
 # Without these there is no document, whatever a note says.
-ESSENTIAL = {
+ESSENTIAL_EXHIBITS = {
     PaperKind.ANNUAL: ("income_statement", "balance_sheet"),
     PaperKind.INTERIM: ("income_statement",),
     PaperKind.PLAN: ("budget",),
 }
 
 
-def usual(kind: PaperKind, key: str) -> Usual:
+def get_section_template(kind: PaperKind, key: str) -> SectionTemplate:
     """Return the template for a section key; an unknown key means a custom section or annex."""
-    own = _OWN_ANNEX if is_own_annex(key) else OWN
-    return next((one for one in OUTLINES[kind] if one.key == key), own)
+    fallback = _CUSTOM_ANNEX if is_own_annex(key) else CUSTOM_SECTION
+    return next((template for template in OUTLINES[kind] if template.key == key), fallback)
 
 
 def is_own_annex(key: str) -> bool:
@@ -193,7 +201,7 @@ class AnnexKind(StrEnum):
     VIEWS = "views"
 
 
-ANNEX_WORDS = {
+ANNEX_LABELS = {
     AnnexKind.INITIATIVES: "Insatserna",
     AnnexKind.INDICATORS: "Indikatorrapport",
     AnnexKind.SOCIAL: "Socialt bokslut",
@@ -212,18 +220,18 @@ ANNEXES = {  # a first document has the first of them
 }
 
 
-def moved(order: Sequence[T], one: T, steps: int) -> list[T]:
+def move_in_order(order: Sequence[T], element: T, steps: int) -> list[T]:
     """Return the list with one element moved by some steps, stopping at either end."""
-    others = [other for other in order if other != one]
-    others.insert(max(0, order.index(one) + steps), one)
+    others = [other for other in order if other != element]
+    others.insert(max(0, order.index(element) + steps), element)
     return others
 
 
-EXPLAINED = "Upplysningar om avvikelser"
+EXPLANATIONS_HEADING = "Upplysningar om avvikelser"
 
 
 @dataclass(frozen=True, slots=True)
-class Written:
+class DraftSection:
     """A section as it is written."""
 
     id: int
@@ -254,7 +262,7 @@ class Flaw:
 class Draft:
     """The current content of a document: sections, computed tables and annexes."""
 
-    sections: Sequence[Written]
+    sections: Sequence[DraftSection]
     computed: Statements
     goals: Table | None
     annexes: Mapping[str, tuple[Chapter, ...]]  # the computed ones that are chosen, even if empty
@@ -270,13 +278,13 @@ class Draft:
         return next(iter(self.pictures.get(None, ())), None)
 
     @property
-    def body(self) -> list[Written]:
+    def body(self) -> list[DraftSection]:
         """The sections of the main text, excluding annexes and own notes."""
         return [
             section for section in self.sections if not (section.is_annex or self.is_note(section))
         ]
 
-    def is_note(self, section: Written) -> bool:
+    def is_note(self, section: DraftSection) -> bool:
         """Tell whether an own section is headed as a note, and so is printed among the notes."""
         has_notes = any(other.key == "notes" for other in self.sections)
         return has_notes and not section.key and notes.has_note_label(section.heading)
@@ -284,16 +292,18 @@ class Draft:
     @property
     def checks(self) -> tuple[FailedCheck, ...]:
         """The failed checks, including missing inputs, since the reader must be told of those."""
-        lacking = (
-            FailedCheck(f"lack:{one.text}", "", one.text, one.href, one.stops)
-            for one in self.computed.lacks
+        missing_checks = (
+            FailedCheck(f"lack:{missing.text}", "", missing.text, missing.href, missing.stops)
+            for missing in self.computed.lacks
         )
-        return (*lacking, *self.computed.faults)
+        return (*missing_checks, *self.computed.faults)
 
-    def parts(self, section: Written) -> tuple[Part, ...]:
+    def parts(self, section: DraftSection) -> tuple[Part, ...]:
         """Return what is printed under a heading: the prose, its pictures, then its tables."""
-        keys = usual(self.computed.kind, section.key).exhibits
-        tables = self._publishable([part for key in keys for part in self._exhibits(key)])
+        keys = get_section_template(self.computed.kind, section.key).exhibits
+        tables = self._filter_publishable(
+            [part for key in keys for part in self._get_exhibits(key)]
+        )
         text = prose.fill_fields(section.text, self.computed.fields)
         pictures = [
             replace(picture, caption=prose.fill_fields(picture.caption, self.computed.fields))
@@ -308,18 +318,18 @@ class Draft:
             for chapter in map(self.chapter, filter(self.is_note, self.sections))
             if chapter.parts
         ]
-        closing = (Caption(notes.COMMENT), comment) if comment.strip() else ()
+        closing = (Caption(notes.COMMENT_HEADING), comment) if comment.strip() else ()
         return (*tables, *notes.number_notes(own_notes, tables), *closing, *pictures)
 
-    def _exhibits(self, key: str) -> Sequence[Part]:
+    def _get_exhibits(self, key: str) -> Sequence[Part]:
         if key == GOALS and self.goals and AnnexKind.SCORECARD in self.annex_order:
-            return [f"Förbundets mål redovisas i bilagan {ANNEX_WORDS[AnnexKind.SCORECARD]}."]
+            return [f"Förbundets mål redovisas i bilagan {ANNEX_LABELS[AnnexKind.SCORECARD]}."]
         if key in {GOALS, BOARD}:
             table = self.goals if key == GOALS else self.board
             return [table] if table else []
         return self.computed.exhibits.get(key, ())
 
-    def _publishable(self, computed: Sequence[Part]) -> tuple[Part, ...]:
+    def _filter_publishable(self, computed: Sequence[Part]) -> tuple[Part, ...]:
         """Drop the tables that rule SMALL has emptied, and mask secret names."""
         return tuple(
             secrecy.mask_names(part, self.secret_names)
@@ -327,7 +337,7 @@ class Draft:
             if not any(table.is_all_hidden for table in iter_tables([Chapter("", (part,))]))
         )
 
-    def chapter(self, section: Written) -> Chapter:
+    def chapter(self, section: DraftSection) -> Chapter:
         """Return one section as it is printed."""
         heading = prose.fill_fields(section.heading, self.computed.fields)
         return Chapter(heading, self.parts(section), section.level)
@@ -335,32 +345,40 @@ class Draft:
     @property
     def chapters(self) -> tuple[Chapter, ...]:
         """The chapters of the main text, omitting headings with no content."""
-        every = [self.chapter(one) for one in self.body]
-        if explained := self._publishable(self._explained()):
-            keys = [one.key for one in self.body]
-            after = keys.index("notes") + 1 if "notes" in keys else len(keys)
-            every.insert(after, Chapter(EXPLAINED, explained, 2 if "notes" in keys else 1))
-        kept = [one for at, one in enumerate(every) if _is_printed(every, at)]
-        return tuple(one if at else replace(one, level=1) for at, one in enumerate(kept))
+        all_chapters = [self.chapter(section) for section in self.body]
+        if explanations := self._filter_publishable(self._list_explanations()):
+            keys = [section.key for section in self.body]
+            insert_at = keys.index("notes") + 1 if "notes" in keys else len(keys)
+            all_chapters.insert(
+                insert_at, Chapter(EXPLANATIONS_HEADING, explanations, 2 if "notes" in keys else 1)
+            )
+        printed = [
+            chapter
+            for index, chapter in enumerate(all_chapters)
+            if _is_printed(all_chapters, index)
+        ]
+        return tuple(
+            chapter if index else replace(chapter, level=1) for index, chapter in enumerate(printed)
+        )
 
     @property
     def numbers(self) -> dict[int, str]:
         """The printed number, such as "2.1", of each printed section by id."""
-        every = [self.chapter(one) for one in self.body]
-        found, chapter, part = {}, 0, 0
-        for at, one in enumerate(self.body):
-            if _is_printed(every, at):
+        all_chapters = [self.chapter(section) for section in self.body]
+        numbers_by_id, chapter, part = {}, 0, 0
+        for index, section in enumerate(self.body):
+            if _is_printed(all_chapters, index):
                 chapter, part = (
-                    (chapter, part + 1) if chapter and one.level > 1 else (chapter + 1, 0)
+                    (chapter, part + 1) if chapter and section.level > 1 else (chapter + 1, 0)
                 )
-                found[one.id] = f"{chapter}.{part}" if part else str(chapter)
-        return found
+                numbers_by_id[section.id] = f"{chapter}.{part}" if part else str(chapter)
+        return numbers_by_id
 
-    def _explained(self) -> tuple[str, ...]:
+    def _list_explanations(self) -> tuple[str, ...]:
         return tuple(
-            f"{one.text} {prose.fill_fields(self.explanations[one.key], self.computed.fields)}"
-            for one in self.checks
-            if one.key in self.explanations
+            f"{check.text} {prose.fill_fields(self.explanations[check.key], self.computed.fields)}"
+            for check in self.checks
+            if check.key in self.explanations
         )
 
     @property
@@ -368,7 +386,7 @@ class Draft:
         """The chapters of each chosen annex in order; none for an empty one."""
         annexes = {
             key: tuple(
-                replace(chapter, parts=self._publishable(chapter.parts)) for chapter in annex
+                replace(chapter, parts=self._filter_publishable(chapter.parts)) for chapter in annex
             )
             for key, annex in self.annexes.items()
         }
@@ -385,8 +403,8 @@ class Draft:
         return {key: number for number, key in enumerate(printed, start=1)}
 
     def get_annex_name(self, key: str) -> str:
-        own = (section.heading for section in self.sections if section.key == key)
-        return next(own) if is_own_annex(key) else ANNEX_WORDS[AnnexKind(key)]
+        headings = (section.heading for section in self.sections if section.key == key)
+        return next(headings) if is_own_annex(key) else ANNEX_LABELS[AnnexKind(key)]
 
     @property
     def annexed(self) -> tuple[Chapter, ...]:
@@ -398,7 +416,7 @@ class Draft:
         """Return every table that is printed."""
         return tuple(iter_tables((*self.chapters, *self.annexed)))
 
-    def in_text(self, section: Written) -> list[prose.Remark]:
+    def check_text(self, section: DraftSection) -> list[prose.Remark]:
         """Return remarks on a section's wording: fields, personnummer, secret names, notes."""
         captions = (picture.caption for picture in self.pictures.get(section.id, ()))
         text = "\n".join([section.heading, section.text, *captions])
@@ -425,33 +443,40 @@ class Draft:
             ]
         return remarks
 
-    def remarks(self, section: Written) -> list[prose.Remark]:
+    def remarks(self, section: DraftSection) -> list[prose.Remark]:
         """Return all remarks on a section, including a missing text or one from last year."""
-        found = self.in_text(section)
-        if not section.text and usual(self.computed.kind, section.key).required:
-            found.append(prose.Remark("Texten saknas."))
+        section_remarks = self.check_text(section)
+        if not section.text and get_section_template(self.computed.kind, section.key).required:
+            section_remarks.append(prose.Remark("Texten saknas."))
         if section.from_year:
-            told = f"Texten är från {section.from_year}. Kontrollera att den stämmer."
-            found.append(prose.Remark(told, stops=False))
-        return found
+            message = f"Texten är från {section.from_year}. Kontrollera att den stämmer."
+            section_remarks.append(prose.Remark(message, stops=False))
+        return section_remarks
 
     @property
     def flaws(self) -> list[Flaw]:
         """All flaws: first those that block freezing, then warnings (rule ADD)."""
         in_sections = (
-            Flaw(f"{one.heading}: {remark.text}", remark.stops, one.id)
-            for one in self.sections
-            if not one.is_annex or one.key in self.annex_order
-            for remark in self.remarks(one)
+            Flaw(f"{section.heading}: {remark.text}", remark.stops, section.id)
+            for section in self.sections
+            if not section.is_annex or section.key in self.annex_order
+            for remark in self.remarks(section)
         )
         names = join_words(
             self.get_annex_name(key)
             for key, chapters in self.chosen_annexes.items()
             if not chapters
         )
-        empty = [Flaw(f"Tomma bilagor kommer inte med: {names}.", stops=False)] if names else []
-        flaws = [*self._in_figures(), *in_sections, *self._list_unreviewed(), *empty]
-        return sorted(flaws, key=lambda one: not one.stops)
+        empty_annex_flaws = (
+            [Flaw(f"Tomma bilagor kommer inte med: {names}.", stops=False)] if names else []
+        )
+        flaws = [
+            *self._iter_figure_flaws(),
+            *in_sections,
+            *self._list_unreviewed(),
+            *empty_annex_flaws,
+        ]
+        return sorted(flaws, key=lambda flaw: not flaw.stops)
 
     def _list_unreviewed(self) -> list[Flaw]:
         unread = [page.facts for page in self.pages if page.needs_review]
@@ -462,39 +487,45 @@ class Draft:
         return [Flaw(text, stops=False, initiative_id=unread[0].id)] if unread else []
 
     @property
-    def unmade(self) -> list[str]:
+    def missing_essential_headings(self) -> list[str]:
         """The headings of the essential tables that could not be computed."""
-        needed = ESSENTIAL[self.computed.kind]
+        needed = ESSENTIAL_EXHIBITS[self.computed.kind]
         return [HEADINGS[key] for key in needed if key not in self.computed.exhibits]
 
-    def _in_figures(self) -> Iterator[Flaw]:
-        if self.unmade:
-            stopping = (one for one in self.computed.lacks if one.stops)
-            lacks = [Flaw(one.text, stops=True, href=one.href) for one in stopping]
-            yield from lacks or [Flaw(f"{self.unmade[0]} går inte att räkna fram.", stops=True)]
+    def _iter_figure_flaws(self) -> Iterator[Flaw]:
+        if self.missing_essential_headings:
+            stopping = (missing for missing in self.computed.lacks if missing.stops)
+            lacks = [Flaw(missing.text, stops=True, href=missing.href) for missing in stopping]
+            yield from lacks or [
+                Flaw(f"{self.missing_essential_headings[0]} går inte att räkna fram.", stops=True)
+            ]
             return
-        for one in self.checks:
-            if one.key not in self.explanations:
-                yield Flaw(one.text, one.stops, check=True)
+        for check in self.checks:
+            if check.key not in self.explanations:
+                yield Flaw(check.text, check.stops, check=True)
             for remark in prose.check_prose(
-                self.explanations.get(one.key, ""), self.computed.fields
+                self.explanations.get(check.key, ""), self.computed.fields
             ):
                 if remark.stops:
-                    yield Flaw(f"{EXPLAINED}: {remark.text}", stops=True, check=True)
+                    yield Flaw(f"{EXPLANATIONS_HEADING}: {remark.text}", stops=True, check=True)
 
-    def finds(self, place: str) -> list[sensitive.SensitiveFinding]:
+    def scan_for_personal_numbers(self, place: str) -> list[sensitive.SensitiveFinding]:
         """Return the personnummer in what would be printed (rule GDPR)."""
         cover = Chapter("Omslag", tuple(self.pictures.get(None, ())))
         return [
-            find
-            for one in (cover, *self.chapters, *self.annexed)
-            for part in (one.heading, *one.parts)
+            finding
+            for chapter in (cover, *self.chapters, *self.annexed)
+            for part in (chapter.heading, *chapter.parts)
             for text in iter_words(part)
-            for find in sensitive.scan_text(text, place=place, where=f"avsnittet {one.heading}")
+            for finding in sensitive.scan_text(
+                text, place=place, where=f"avsnittet {chapter.heading}"
+            )
         ]
 
 
-def _is_printed(every: Sequence[Chapter], at: int) -> bool:
+def _is_printed(chapters: Sequence[Chapter], index: int) -> bool:
     """Return whether a chapter or any of its subchapters has content."""
-    lower = takewhile(lambda one: one.level > every[at].level, every[at + 1 :])
-    return any(one.parts for one in (every[at], *lower))
+    subchapters = takewhile(
+        lambda chapter: chapter.level > chapters[index].level, chapters[index + 1 :]
+    )
+    return any(chapter.parts for chapter in (chapters[index], *subchapters))

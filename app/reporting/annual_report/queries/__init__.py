@@ -29,7 +29,7 @@ from app.reporting.annual_report.domain import (
     PaperKind,
     Signatory,
     SignatureAnswer,
-    journey,
+    progress,
 )
 from app.reporting.annual_report.models import (
     AuditReport,
@@ -40,21 +40,21 @@ from app.reporting.annual_report.models import (
 )
 
 
-def _current() -> Select[YearDocument]:
+def _select_current() -> Select[YearDocument]:
     return select(YearDocument).where(YearDocument.replaced_on.is_(None))
 
 
 @db.prepared
-def _of_year(*, year: int) -> Select[YearDocument]:
-    return _current().where(YearDocument.year == year)
+def _select_for_year(*, year: int) -> Select[YearDocument]:
+    return _select_current().where(YearDocument.year == year)
 
 
-def find(session: Session, kind: PaperKind, year: int) -> YearDocument | None:
+def find_document(session: Session, kind: PaperKind, year: int) -> YearDocument | None:
     """Return a year's document of a kind, or None if it has not been started."""
-    return of_year(session, year).get(kind)
+    return map_documents_by_kind(session, year).get(kind)
 
 
-def document(session: Session, document_id: int, *, locked: bool = False) -> YearDocument:
+def get_document(session: Session, document_id: int, *, locked: bool = False) -> YearDocument:
     """Return a document by id; ``locked`` reloads it and locks the row until the commit.
 
     Raises:
@@ -63,72 +63,77 @@ def document(session: Session, document_id: int, *, locked: bool = False) -> Yea
     """
     if locked:
         session.flush()
-    found = session.get(YearDocument, document_id, with_for_update=locked, populate_existing=locked)
-    if db.or_404(found).replaced_on:
+    year_document = session.get(
+        YearDocument, document_id, with_for_update=locked, populate_existing=locked
+    )
+    if db.or_404(year_document).replaced_on:
         raise DomainError("year_document.replaced")
-    return db.or_404(found)
+    return db.or_404(year_document)
 
 
-def of_year(session: Session, year: int) -> dict[PaperKind, YearDocument]:
+def map_documents_by_kind(session: Session, year: int) -> dict[PaperKind, YearDocument]:
     """Return a year's existing documents by kind."""
 
-    def ask() -> dict[PaperKind, YearDocument]:
-        return {one.kind: one for one in db.execute(session, _of_year(year=year)).scalars()}
+    def load() -> dict[PaperKind, YearDocument]:
+        return {
+            document.kind: document
+            for document in db.execute(session, _select_for_year(year=year)).scalars()
+        }
 
-    return db.memoize(session, f"documents of {year}", ask)
+    return db.memoize(session, f"documents of {year}", load)
 
 
-def documents(session: Session) -> Sequence[YearDocument]:
+def list_documents(session: Session) -> Sequence[YearDocument]:
     """Return every document, the latest year first."""
-    ordered = _current().order_by(YearDocument.year.desc(), YearDocument.kind)
+    ordered = _select_current().order_by(YearDocument.year.desc(), YearDocument.kind)
     return session.scalars(ordered).all()
 
 
-def before(session: Session, kind: PaperKind, year: int) -> YearDocument | None:
+def find_previous_document(session: Session, kind: PaperKind, year: int) -> YearDocument | None:
     """Return the latest document of a kind about an earlier year."""
-    earlier = _current().where(YearDocument.kind == kind, YearDocument.year < year)
-    return session.scalar(earlier.order_by(YearDocument.year.desc()).limit(1))
+    statement = _select_current().where(YearDocument.kind == kind, YearDocument.year < year)
+    return session.scalar(statement.order_by(YearDocument.year.desc()).limit(1))
 
 
-def of_case(session: Session, case_id: int) -> YearDocument | None:
+def find_document_by_case(session: Session, case_id: int) -> YearDocument | None:
     """Return the document that a case is about, if any."""
     return session.scalar(select(YearDocument).filter_by(case_id=case_id))
 
 
-def of_final(session: Session, file_id: int) -> YearDocument | None:
+def find_document_by_final_file(session: Session, file_id: int) -> YearDocument | None:
     """Return the document whose final Word file this is, if any."""
     return session.scalar(select(YearDocument).filter_by(final_id=file_id))
 
 
-def in_state(session: Session, state: DocumentState) -> Sequence[YearDocument]:
+def list_documents_in_state(session: Session, state: DocumentState) -> Sequence[YearDocument]:
     """Return the documents that are in a state, the oldest first."""
-    found = _current().filter_by(state=state).order_by(YearDocument.id)
-    return session.scalars(found).all()
+    statement = _select_current().filter_by(state=state).order_by(YearDocument.id)
+    return session.scalars(statement).all()
 
 
-def regulars(session: Session, day: date) -> list[Signatory]:
+def list_board_regulars(session: Session, day: date) -> list[Signatory]:
     """Return the board's regulars on a day, the chair first (rule F22)."""
     seats = organisation.list_seats_on(session, body_id=organisation.get_board(session).id, day=day)
-    held = sorted((one for one in seats if one.role in domain.REGULARS), key=_rank)
+    regular_seats = sorted((seat for seat in seats if seat.role in domain.REGULARS), key=_role_rank)
     return [
-        Signatory(one.person_id, one.name, one.role_word, one.member_organisation or "")
-        for one in held
+        Signatory(seat.person_id, seat.name, seat.role_word, seat.member_organisation or "")
+        for seat in regular_seats
     ]
 
 
-def _rank(seat: organisation.SeatRow) -> int:
+def _role_rank(seat: organisation.SeatRow) -> int:
     return domain.REGULARS.index(seat.role)
 
 
-def awaited(session: Session, found: YearDocument) -> list[Signatory]:
+def list_awaited_signers(session: Session, document: YearDocument) -> list[Signatory]:
     """List the regulars who have yet to sign an adopted årsredovisning (rule F22)."""
-    if found.kind is not PaperKind.ANNUAL or found.adopted_on is None or found.signed_on:
+    if document.kind is not PaperKind.ANNUAL or document.adopted_on is None or document.signed_on:
         return []
-    return domain.awaited(
-        regulars(session, found.adopted_on),
-        regulars(session, clock.today()),
-        {one.person_id for one in found.signatures},
-        sum(one.way is not SignatureAnswer.EXCUSED for one in found.signatures),
+    return domain.list_awaited_signers(
+        list_board_regulars(session, document.adopted_on),
+        list_board_regulars(session, clock.today()),
+        {signature.person_id for signature in document.signatures},
+        sum(signature.way is not SignatureAnswer.EXCUSED for signature in document.signatures),
     )
 
 
@@ -145,13 +150,13 @@ class DischargeRow:
     extract_id: int | None
 
 
-def discharges(session: Session, year: int) -> list[DischargeRow]:
+def list_discharge_rows(session: Session, year: int) -> list[DischargeRow]:
     """List each member of the year with its decision on ansvarsfrihet, if it has one."""
     current = select(YearDocument.id).filter_by(kind=PaperKind.ANNUAL, year=year, replaced_on=None)
-    report = current.scalar_subquery()
+    document_id = current.scalar_subquery()
     member = MemberOrganisation
     sent_on = select(func.max(YearSending.sent_on)).where(
-        YearSending.document_id == report,
+        YearSending.document_id == document_id,
         YearSending.member_id == member.id,
         YearSending.audit_id.in_(current.with_only_columns(YearDocument.audit_id)),
     )
@@ -166,7 +171,7 @@ def discharges(session: Session, year: int) -> list[DischargeRow]:
             Discharge.extract_id,
         )
         .outerjoin(
-            Discharge, (Discharge.member_id == member.id) & (Discharge.document_id == report)
+            Discharge, (Discharge.member_id == member.id) & (Discharge.document_id == document_id)
         )
         .where(or_(member.left_on.is_(None), member.left_on > date(year, 1, 1)))
         .where(or_(member.joined_on.is_(None), member.joined_on <= date(year, 12, 31)))
@@ -175,33 +180,33 @@ def discharges(session: Session, year: int) -> list[DischargeRow]:
     return db.fetch_all(session, DischargeRow, statement)
 
 
-def members_answers(session: Session, found: YearDocument) -> list[DischargeRow]:
+def list_member_answers(session: Session, document: YearDocument) -> list[DischargeRow]:
     """List the discharge rows of an årsredovisning; once it is closed, only answered ones."""
-    rows = discharges(session, found.year)
-    return [one for one in rows if one.decided_on or found.state is not DocumentState.CLOSED]
+    rows = list_discharge_rows(session, document.year)
+    return [row for row in rows if row.decided_on or document.state is not DocumentState.CLOSED]
 
 
-def standing(session: Session, found: YearDocument) -> journey.DocumentProgress:
+def load_progress(session: Session, document: YearDocument) -> progress.DocumentProgress:
     """Load the facts that determine a document's stage."""
-    rows = discharges(session, found.year) if found.audit_id else []
-    unanswered = [one for one in rows if one.decided_on is None]
-    return journey.DocumentProgress(
-        found.kind,
-        found.state,
-        meeting_on=found.meeting_on,
-        unread=found.paragraph_label if found.adopted_on is None else "",
-        unsigned=tuple(one.name for one in awaited(session, found)),
-        sent=found.final_id is not None and bool(found.sendings),
-        without_audit=sum(one.sent_on is None for one in unanswered),
-        unanswered=tuple(one.name for one in unanswered),
-        denied=tuple(one.name for one in rows if one.granted is False),
+    rows = list_discharge_rows(session, document.year) if document.audit_id else []
+    unanswered = [row for row in rows if row.decided_on is None]
+    return progress.DocumentProgress(
+        document.kind,
+        document.state,
+        meeting_on=document.meeting_on,
+        unread=document.paragraph_label if document.adopted_on is None else "",
+        unsigned=tuple(signer.name for signer in list_awaited_signers(session, document)),
+        sent=document.final_id is not None and bool(document.sendings),
+        without_audit=sum(row.sent_on is None for row in unanswered),
+        unanswered=tuple(row.name for row in unanswered),
+        denied=tuple(row.name for row in rows if row.granted is False),
     )
 
 
 @db.prepared
-def _under_way() -> Select[YearDocument]:
+def _select_in_progress() -> Select[YearDocument]:
     return (
-        _current()
+        _select_current()
         .where(
             YearDocument.frozen_id.is_not(None),
             YearDocument.state != DocumentState.CLOSED,
@@ -211,96 +216,106 @@ def _under_way() -> Select[YearDocument]:
     )
 
 
-def under_way(session: Session) -> Sequence[YearDocument]:
+def list_documents_in_progress(session: Session) -> Sequence[YearDocument]:
     """Return the documents that have been frozen but whose workflow is not finished."""
-    return db.execute(session, _under_way()).scalars().all()
+    return db.execute(session, _select_in_progress()).scalars().all()
 
 
-def final_ones(session: Session, year: int) -> Sequence[YearDocument]:
+def list_final_documents(session: Session, year: int) -> Sequence[YearDocument]:
     """Return the final documents adopted during a year, including replaced ones."""
-    during = YearDocument.adopted_on.between(date(year, 1, 1), date(year, 12, 31))
-    asked = select(YearDocument).where(during, YearDocument.final_id.is_not(None))
-    return session.scalars(asked.order_by(YearDocument.id)).all()
+    adopted_in_year = YearDocument.adopted_on.between(date(year, 1, 1), date(year, 12, 31))
+    statement = select(YearDocument).where(adopted_in_year, YearDocument.final_id.is_not(None))
+    return session.scalars(statement.order_by(YearDocument.id)).all()
 
 
-def adopted(session: Session) -> Sequence[YearDocument]:
+def list_adopted_documents(session: Session) -> Sequence[YearDocument]:
     """Return every document that has ever been adopted."""
-    asked = select(YearDocument).where(YearDocument.adopted_on.is_not(None))
-    return session.scalars(asked.order_by(YearDocument.id)).all()
+    statement = select(YearDocument).where(YearDocument.adopted_on.is_not(None))
+    return session.scalars(statement.order_by(YearDocument.id)).all()
 
 
-def sent_back(session: Session, found: YearDocument | None) -> str:
+def get_referral_text(session: Session, document: YearDocument | None) -> str:
     """Return the board's wording if it referred the document back to draft, otherwise ""."""
-    if found is None or found.state is not DocumentState.DRAFTING or found.frozen_id is None:
+    if (
+        document is None
+        or document.state is not DocumentState.DRAFTING
+        or document.frozen_id is None
+    ):
         return ""
-    return _logged(session, found, "reopen", "sent_back")
+    return _get_audit_detail(session, document, "reopen", "sent_back")
 
 
-def withdrawn(session: Session, found: YearDocument | None) -> str:
+def describe_correction(session: Session, document: YearDocument | None) -> str:
     """Describe which adopted version a document corrects and why, or return ""."""
-    if found is None or not found.replaces:
+    if document is None or not document.replaces:
         return ""
-    why = _logged(session, found, "begun", "reason").rstrip(".")
-    return f"Den version som fastställdes i {found.replaces} rättas. Skäl: {why}."
+    reason = _get_audit_detail(session, document, "begun", "reason").rstrip(".")
+    return f"Den version som fastställdes i {document.replaces} rättas. Skäl: {reason}."
 
 
-def _logged(session: Session, found: YearDocument, action: str, detail: str) -> str:
-    log = (
-        one
-        for one in audit_log.list_entries(session, found)
-        if one.action == f"year_document.{action}"
+def _get_audit_detail(session: Session, document: YearDocument, action: str, detail: str) -> str:
+    entries = (
+        entry
+        for entry in audit_log.list_entries(session, document)
+        if entry.action == f"year_document.{action}"
     )
-    return str(next((one.details.get(detail, "") for one in log), ""))
+    return str(next((entry.details.get(detail, "") for entry in entries), ""))
 
 
-def section(found: YearDocument, section_id: int) -> YearSection:
+def get_section(document: YearDocument, section_id: int) -> YearSection:
     """Return a section of the given document; raises NotFound."""
-    return db.or_404(next((one for one in found.sections if one.id == section_id), None))
+    return db.or_404(
+        next((candidate for candidate in document.sections if candidate.id == section_id), None)
+    )
 
 
-def frozen_paper(found: YearDocument) -> exhibits.WholeDocument:
+def load_frozen_paper(document: YearDocument) -> exhibits.WholeDocument:
     """Deserialize the content that a document was frozen with."""
-    return snapshots.deserialize_document(found.chapters)
+    return snapshots.deserialize_document(document.chapters)
 
 
-def signed_tables(session: Session, year: int) -> tuple[exhibits.Table, ...]:
+def list_signed_tables(session: Session, year: int) -> tuple[exhibits.Table, ...]:
     """Return the tables of a year's signed årsredovisning, or none (rule LAST)."""
-    found = find(session, PaperKind.ANNUAL, year)
-    if found is None or found.signed_on is None:
+    document = find_document(session, PaperKind.ANNUAL, year)
+    if document is None or document.signed_on is None:
         return ()
-    return tuple(exhibits.iter_tables(frozen_paper(found).chapters))
+    return tuple(exhibits.iter_tables(load_frozen_paper(document).chapters))
 
 
-def frozen_tables(session: Session, kind: PaperKind, year: int) -> Frozen | None:
+def find_frozen_tables(session: Session, kind: PaperKind, year: int) -> Frozen | None:
     """Return a document's frozen tables, if they should still match today's figures."""
-    found = find(session, kind, year)
-    if found is None or not domain.follows_books(kind, found.state):
+    document = find_document(session, kind, year)
+    if document is None or not domain.must_match_books(kind, document.state):
         return None
     return Frozen(
-        found.title, found.path, tuple(exhibits.iter_tables(frozen_paper(found).chapters))
+        document.title,
+        document.path,
+        tuple(exhibits.iter_tables(load_frozen_paper(document).chapters)),
     )
 
 
-def made_of(session: Session, ends_on: date) -> str:
+def find_locked_document_title(session: Session, ends_on: date) -> str:
     """Return the title of the locked document based on books ending on a day, or ""."""
     kind = PaperKind.ANNUAL if is_year_end(ends_on) else PaperKind.INTERIM
-    found = find(session, kind, ends_on.year)
-    locked = found and found.state is not DocumentState.DRAFTING
-    return found.title if found and locked and found.until in {None, ends_on} else ""
+    document = find_document(session, kind, ends_on.year)
+    is_locked = document and document.state is not DocumentState.DRAFTING
+    return document.title if document and is_locked and document.until in {None, ends_on} else ""
 
 
-def sealed(session: Session, found: YearDocument) -> PdfExport | None:
+def find_sealed_export(session: Session, document: YearDocument) -> PdfExport | None:
     """Return the export job of a final document's sealed PDF, or None."""
-    return sealing.find_export(session, found.final_id, sealed=True) if found.final_id else None
+    return (
+        sealing.find_export(session, document.final_id, sealed=True) if document.final_id else None
+    )
 
 
-def file_of(session: Session, found: YearDocument, file_id: int) -> FileVersion:
+def get_document_file(session: Session, document: YearDocument, file_id: int) -> FileVersion:
     """Return a file that belongs to the document; raises NotFound for any other."""
-    scans = (one.paper_id for one in found.signatures)
-    extracts = (one.extract_id for one in found.discharges)
-    audits = (report.file_id for report in found.audits)
-    pictures = (picture.file_id for picture in found.pictures)
-    if file_id not in {found.frozen_id, *audits, *pictures, *scans, *extracts}:
+    scans = (signature.paper_id for signature in document.signatures)
+    extracts = (discharge.extract_id for discharge in document.discharges)
+    audits = (report.file_id for report in document.audits)
+    pictures = (picture.file_id for picture in document.pictures)
+    if file_id not in {document.frozen_id, *audits, *pictures, *scans, *extracts}:
         raise NotFound
     return session.get_one(FileVersion, file_id)
 
@@ -309,47 +324,49 @@ def find_audit_report(document: YearDocument, file_id: int | None) -> AuditRepor
     return next((report for report in document.audits if report.file_id == file_id), None)
 
 
-def auditors(session: Session) -> list[organisation.SeatRow]:
+def list_current_auditors(session: Session) -> list[organisation.SeatRow]:
     """Return today's auditors, each once."""
     seats = organisation.list_all_seats_on(session, clock.today())
-    return list({one.person_id: one for one in seats if one.role is Role.AUDITOR}.values())
+    return list({seat.person_id: seat for seat in seats if seat.role is Role.AUDITOR}.values())
 
 
-def last_addresses(session: Session) -> dict[int | None, str]:
+def map_last_emails_by_member(session: Session) -> dict[int | None, str]:
     """Map each member id to the e-mail address that a document was last sent to."""
-    sent = select(YearSending.member_id, YearSending.address).order_by(YearSending.id)
-    return dict(session.execute(sent).all())
+    statement = select(YearSending.member_id, YearSending.address).order_by(YearSending.id)
+    return dict(session.execute(statement).all())
 
 
-def paragraph(session: Session, found: YearDocument) -> DecisionRecorded | None:
+def find_recorded_decision(session: Session, document: YearDocument) -> DecisionRecorded | None:
     """Return the attested § that adopted a document or awaits interpretation."""
-    if found.record_id is None:
+    if document.record_id is None:
         return None
-    record = session.get_one(Record, found.record_id)
+    record = session.get_one(Record, document.record_id)
     return DecisionRecorded(
         record.case_id,
         record.id,
         record.dated,
         organisation.get_board(session).id,
         record.counterpart,
-        found.paragraph_label,
-        tuple(found.clauses),
+        document.paragraph_label,
+        tuple(document.clauses),
         text_only=True,
     )
 
 
-def best_file(session: Session, found: YearDocument) -> FileVersion:
+def get_final_file(session: Session, document: YearDocument) -> FileVersion:
     """Return a final document's sealed PDF, or its Word file if there is no PDF yet."""
-    export = sealed(session, found)
-    return db.or_404((export.file_version if export else None) or found.final)
+    export = find_sealed_export(session, document)
+    return db.or_404((export.file_version if export else None) or document.final)
 
 
-def meeting(session: Session, found: YearDocument) -> Meeting | None:
+def find_deciding_meeting(session: Session, document: YearDocument) -> Meeting | None:
     """Return the meeting that has the proposal on its agenda, or None."""
-    if found.meeting_on is None:
+    if document.meeting_on is None:
         return None
-    about = agenda_queries.list_meetings_about_case(session, db.or_404(found.case_id))
-    return next((one for one in about if one.held_on == found.meeting_on), None)
+    meetings = agenda_queries.list_meetings_about_case(session, db.or_404(document.case_id))
+    return next(
+        (candidate for candidate in meetings if candidate.held_on == document.meeting_on), None
+    )
 
 
 def publication_version(session: Session, document: YearDocument) -> int:

@@ -27,12 +27,14 @@ from app.reporting.annual_report.models import YearDocument, YearPicture
 
 def get_picture(document: YearDocument, picture_id: int) -> YearPicture:
     """Return a picture of the given document; raises NotFound."""
-    return db.or_404(next((row for row in document.pictures if row.id == picture_id), None))
+    return db.or_404(
+        next((picture for picture in document.pictures if picture.id == picture_id), None)
+    )
 
 
 def list_pictures(document: YearDocument, section_id: int | None) -> list[YearPicture]:
     """Return the pictures of a section in order, or without a section that of the cover."""
-    return [row for row in document.pictures if row.section_id == section_id]
+    return [picture for picture in document.pictures if picture.section_id == section_id]
 
 
 def to_exhibit(document: YearDocument, picture: YearPicture) -> Picture:
@@ -80,7 +82,7 @@ def _to_term(seat: organisation.SeatRow) -> board.Term:
 
 def list_initiatives(session: Session, last_day: date) -> list[initiatives.InitiativeFacts]:
     """Return the initiatives that ran between New Year and ``last_day``, by name."""
-    running = session.scalars(
+    running_initiatives = session.scalars(
         select(Initiative)
         .where(Initiative.starts_on <= last_day, Initiative.ends_on >= date(last_day.year, 1, 1))
         .where(Initiative.state != InitiativeState.CANCELLED)
@@ -89,17 +91,21 @@ def list_initiatives(session: Session, last_day: date) -> list[initiatives.Initi
             selectinload(Initiative.extensions).joinedload(InitiativeExtension.application),
         )
     ).all()
-    if not running:
+    if not running_initiatives:
         return []
     open_ids = {row.id for row in initiative_queries.map_public_initiatives(session).values()}
     marked_ids = _list_marked_applications(session)
-    answers = _load_answers(session, (_find_describing(row, last_day).id for row in running))
+    answers = _load_answers(
+        session, (_find_describing_application(row, last_day).id for row in running_initiatives)
+    )
     facts = []
-    for schedule in report_queries.load_schedules(session, running):
+    for schedule in report_queries.load_schedules(session, running_initiatives):
         initiative = schedule.initiative
         is_marked = not marked_ids.isdisjoint(initiative_queries.list_application_ids(initiative))
         texts = initiatives.collect_texts(
-            answers[_find_describing(initiative, last_day).id], _list_accepted(schedule), last_day
+            answers[_find_describing_application(initiative, last_day).id],
+            _list_accepted_reports(schedule),
+            last_day,
         )
         facts.append(
             initiatives.InitiativeFacts(
@@ -124,14 +130,14 @@ def _list_marked_applications(session: Session) -> set[int]:
     return {*marked, *open_data.get_masked_application_ids(session)}
 
 
-def _find_describing(initiative: Initiative, last_day: date) -> Application:
+def _find_describing_application(initiative: Initiative, last_day: date) -> Application:
     """Return the latest whole application that was signed by a day; a short change has no text."""
-    whole = [
+    full_applications = [
         extension.application
         for extension in initiative.extensions
         if extension.agreement_signed_on <= last_day and extension.application.topic is None
     ]
-    return whole[-1] if whole else initiative.application
+    return full_applications[-1] if full_applications else initiative.application
 
 
 def _load_answers(session: Session, ids: Iterable[int]) -> dict[int, dict[str, dict[str, Any]]]:
@@ -145,7 +151,9 @@ def _load_answers(session: Session, ids: Iterable[int]) -> dict[int, dict[str, d
     return answers
 
 
-def _list_accepted(schedule: report_queries.Schedule) -> Sequence[initiatives.AcceptedReport]:
+def _list_accepted_reports(
+    schedule: report_queries.Schedule,
+) -> Sequence[initiatives.AcceptedReport]:
     return [
         initiatives.AcceptedReport(
             schedule.period(number).starts_on, schedule.period(number).ends_on, version.answers

@@ -29,7 +29,7 @@ def list_findings(
     place = f"year_document:{document.id}:{document.final_id}:{outlet}"
     findings = (
         SensitiveFinding(SensitiveKind.SECRECY, place, document.title, name)
-        for name in find_names_in_paper(queries.frozen_paper(document), names)
+        for name in find_names_in_paper(queries.load_frozen_paper(document), names)
     )
     return list_unapproved_findings(session, findings)
 
@@ -42,17 +42,19 @@ def is_public(session: Session, document: YearDocument) -> bool:
     return bool(document.published_on) and not list_findings(session, document, Outlet.WEB)
 
 
-def list_public(session: Session) -> list[YearDocument]:
+def list_public_documents(session: Session) -> list[YearDocument]:
     """Return the publicly readable documents, latest year first."""
-    return [document for document in queries.documents(session) if is_public(session, document)]
+    return [
+        document for document in queries.list_documents(session) if is_public(session, document)
+    ]
 
 
-def list_withheld(session: Session, case_id: int) -> list[YearDocument]:
+def list_withheld_documents(session: Session, case_id: int) -> list[YearDocument]:
     """Return the published documents that the mark on one case keeps off the web."""
     names = list_names_hidden_by(session, case_id)
     return [
         document
-        for document in (queries.documents(session) if names else ())
+        for document in (queries.list_documents(session) if names else ())
         if document.published_on
         and any(finding.text in names for finding in list_findings(session, document, Outlet.WEB))
     ]

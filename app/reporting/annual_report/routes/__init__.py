@@ -37,13 +37,13 @@ from app.reporting.annual_report.domain import (
     READ_DOCUMENT,
     DocumentState,
     PaperKind,
-    journey,
     outline,
+    progress,
 )
 from app.reporting.annual_report.domain.initiatives import InitiativePage
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import secrecy
-from app.reporting.annual_report.services.writing import begin
+from app.reporting.annual_report.services.writing import create_document
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
@@ -51,197 +51,234 @@ if TYPE_CHECKING:
 
 pages = Blueprint("annual_report", __name__)
 
-YEAR = "<int(min=2000, max=2100):year>"
-NAME = f"<any({', '.join(domain.KIND_PATHS.values())}):name>"
-ONE = f"/aret/{YEAR}/{NAME}"
-KINDS = {name: kind for kind, name in domain.KIND_PATHS.items()}
+YEAR_SEGMENT = "<int(min=2000, max=2100):year>"
+KIND_SEGMENT = f"<any({', '.join(domain.KIND_PATHS.values())}):name>"
+DOCUMENT_PATH = f"/aret/{YEAR_SEGMENT}/{KIND_SEGMENT}"
+KINDS_BY_SLUG = {name: kind for kind, name in domain.KIND_PATHS.items()}
 
 
-def load(year: int, name: str, needed: Permission) -> YearDocument:
+def get_document_or_404(year: int, slug: str, permission: Permission) -> YearDocument:
     """Load the document named in the URL, and check the user's permission for it."""
-    found = db.or_404(queries.find(db.session(), KINDS[name], year))
-    authorize(needed, found)
-    return found
+    year_document = db.or_404(queries.find_document(db.session(), KINDS_BY_SLUG[slug], year))
+    authorize(permission, year_document)
+    return year_document
 
 
-def only_in(found: YearDocument, *states: DocumentState) -> YearDocument:
+def redirect_unless_state(year_document: YearDocument, *states: DocumentState) -> YearDocument:
     """Return the document if it is in one of the states; otherwise redirect to its page."""
-    if found.state not in states:
-        abort(redirect_to("annual_report.document", **_at(found)))
-    return found
+    if year_document.state not in states:
+        abort(redirect_to("annual_report.document", **_url_args(year_document)))
+    return year_document
 
 
-def load_draft(year: int, name: str) -> YearDocument:
+def get_draft_for_editing(year: int, slug: str) -> YearDocument:
     """Load a document for editing, redirecting a GET of one that is no longer a draft.
 
     A POST goes through, so that the service rejects it and the form is shown again.
     """
-    found = load(year, name, domain.WRITE_DOCUMENT)
-    return found if request.method == "POST" else only_in(found, DocumentState.DRAFTING)
+    year_document = get_document_or_404(year, slug, domain.WRITE_DOCUMENT)
+    return (
+        year_document
+        if request.method == "POST"
+        else redirect_unless_state(year_document, DocumentState.DRAFTING)
+    )
 
 
-def _at(found: YearDocument) -> dict[str, Any]:
-    return {"year": found.year, "name": domain.KIND_PATHS[found.kind]}
+def _url_args(year_document: YearDocument) -> dict[str, Any]:
+    return {"year": year_document.year, "name": domain.KIND_PATHS[year_document.kind]}
 
 
 @pages.app_template_global("year_document_url")
 def address(found: YearDocument, page: str = "document", **more: Any) -> str:
     """Build the URL of one of a document's pages."""
-    return url_for(f"annual_report.{page}", **_at(found), **more)
+    return url_for(f"annual_report.{page}", **_url_args(found), **more)
 
 
-def act(service: Callable[..., object], found: YearDocument, **more: Any) -> None:
+def run_document_service(
+    service: Callable[..., object], year_document: YearDocument, **service_kwargs: Any
+) -> None:
     """Run a service on a document in a transaction; a domain error becomes an error page."""
     with db.transaction() as session:
-        service(session, actor=require_actor(), document_id=found.id, **more)
+        service(session, actor=require_actor(), document_id=year_document.id, **service_kwargs)
 
 
-def done(sentence: str, found: YearDocument, page: str = "document", **more: Any) -> ViewResponse:
+def redirect_with_message(
+    message: str, year_document: YearDocument, page: str = "document", **url_args: Any
+) -> ViewResponse:
     """Flash a message and redirect to one of a document's pages."""
-    return flash_and_redirect(sentence, f"annual_report.{page}", **_at(found), **more)
+    return flash_and_redirect(
+        message, f"annual_report.{page}", **_url_args(year_document), **url_args
+    )
 
 
-def state_tag(found: YearDocument) -> dict[str, str]:
+def state_tag(year_document: YearDocument) -> dict[str, str]:
     """Return the label and style of a document's state tag."""
-    return {"state": domain.STATE_WORDS[found.state], "kind": domain.STATE_MARKS[found.state]}
+    return {
+        "state": domain.STATE_LABELS[year_document.state],
+        "kind": domain.STATE_MARKS[year_document.state],
+    }
 
 
 @pages.get("/aret/dokument")
 @requires(READ_DOCUMENT)
 def index() -> ViewResponse:
     """List the documents by year, including those that are due to be started."""
-    session, now = db.session(), clock.today().year
-    rows = {(one.year, one.kind): state_tag(one) for one in queries.documents(session)}
+    session, this_year = db.session(), clock.today().year
+    rows = {
+        (year_document.year, year_document.kind): state_tag(year_document)
+        for year_document in queries.list_documents(session)
+    }
     if require_actor().may(domain.WRITE_DOCUMENT):
-        due = [
-            (now - 1, PaperKind.ANNUAL),
-            (now, PaperKind.PLAN),
-            (now, PaperKind.ANNUAL),
-            (now + 1, PaperKind.PLAN),
+        due_keys = [
+            (this_year - 1, PaperKind.ANNUAL),
+            (this_year, PaperKind.PLAN),
+            (this_year, PaperKind.ANNUAL),
+            (this_year + 1, PaperKind.PLAN),
         ]
-        due += (
-            [(now, PaperKind.INTERIM)] if organisation.get_charter(session).interim_report else []
+        due_keys += (
+            [(this_year, PaperKind.INTERIM)]
+            if organisation.get_charter(session).interim_report
+            else []
         )
-        rows = {key: {"state": "Inte påbörjad"} for key in due} | rows
+        rows = {key: {"state": "Inte påbörjad"} for key in due_keys} | rows
     years: dict[int, list[dict[str, str]]] = {}
     for year, kind in sorted(rows, key=lambda key: (-key[0], list(PaperKind).index(key[1]))):
-        link = {"text": domain.title(kind, year), "href": domain.path(kind, year)}
+        link = {"text": domain.format_title(kind, year), "href": domain.document_path(kind, year)}
         years.setdefault(year, []).append(link | rows[year, kind])
     return render_template("reporting/annual_report/index.html", years=years)
 
 
-@pages.route(ONE, methods=GET_POST)
+@pages.route(DOCUMENT_PATH, methods=GET_POST)
 @requires(READ_DOCUMENT)
 def document(year: int, name: str) -> ViewResponse:
     """Show a document's progress and next step; a POST creates the document."""
-    session, actor, kind = db.session(), require_actor(), KINDS[name]
+    session, actor, kind = db.session(), require_actor(), KINDS_BY_SLUG[name]
     if request.method == "POST":
         authorize(domain.WRITE_DOCUMENT, kind)
         with db.transaction():
-            begin(session, actor=actor, kind=kind, year=year)
+            create_document(session, actor=actor, kind=kind, year=year)
         return web.redirect_to("annual_report.document", year=year, name=name)
-    found = queries.find(session, kind, year)
-    if found is None or not actor.may(READ_DOCUMENT, found):
+    year_document = queries.find_document(session, kind, year)
+    if year_document is None or not actor.may(READ_DOCUMENT, year_document):
         return render_template(
             "reporting/annual_report/unbegun.html",
-            name=domain.title(kind, year),
+            name=domain.format_title(kind, year),
             may_write=actor.may(domain.WRITE_DOCUMENT),
-            too_early=year > domain.last_year_to_begin(kind, clock.today()),
-            earlier=queries.before(session, kind, year),
-            sent_back=queries.sent_back(session, found) or queries.withdrawn(session, found),
+            too_early=year > domain.latest_allowed_year(kind, clock.today()),
+            earlier=queries.find_previous_document(session, kind, year),
+            sent_back=queries.get_referral_text(session, year_document)
+            or queries.describe_correction(session, year_document),
         )
-    step = journey.next_step(queries.standing(session, found))
-    drafting = found.state is DocumentState.DRAFTING
+    step = progress.next_step(queries.load_progress(session, year_document))
+    is_draft = year_document.state is DocumentState.DRAFTING
     return render_template(
-        "reporting/annual_report/draft.html" if drafting else "reporting/annual_report/frozen.html",
-        found=found,
-        tag=state_tag(found),
+        "reporting/annual_report/draft.html" if is_draft else "reporting/annual_report/frozen.html",
+        found=year_document,
+        tag=state_tag(year_document),
         step=step,
-        withdrawn=queries.withdrawn(session, found),
-        publication_version=queries.publication_version(session, found),
-        steps=_steps(found, step.stage),
-        entries=audit_log.list_entries(session, found),
-        **(_drafted if drafting else _frozen)(session, found),
+        withdrawn=queries.describe_correction(session, year_document),
+        publication_version=queries.publication_version(session, year_document),
+        steps=_build_stepper(year_document, step.stage),
+        entries=audit_log.list_entries(session, year_document),
+        **(_build_draft_context if is_draft else _build_frozen_context)(session, year_document),
     )
 
 
-def _steps(found: YearDocument, current: journey.Stage | None) -> list[dict[str, str]]:
-    every = journey.stages(found.kind)
-    now = every.index(current) if current else len(every)
+def _build_stepper(
+    year_document: YearDocument, current: progress.Stage | None
+) -> list[dict[str, str]]:
+    stages = progress.list_stages(year_document.kind)
+    current_index = stages.index(current) if current else len(stages)
     days = {
-        journey.Stage.DECIDE: found.adopted_on or found.meeting_on,
-        journey.Stage.SIGN: found.signed_on,
-        journey.Stage.AUDIT: found.audited_on,
+        progress.Stage.DECIDE: year_document.adopted_on or year_document.meeting_on,
+        progress.Stage.SIGN: year_document.signed_on,
+        progress.Stage.AUDIT: year_document.audited_on,
     }
-    return ui.stepper({one.value: ui.day_and_month(days.get(one)) for one in every}, now)
+    return ui.stepper(
+        {stage.value: ui.day_and_month(days.get(stage)) for stage in stages}, current_index
+    )
 
 
-def flaw_lines(found: YearDocument, flaws: list[outline.Flaw]) -> list[dict[str, str]]:
+def build_flaw_rows(year_document: YearDocument, flaws: list[outline.Flaw]) -> list[dict[str, str]]:
     """Build the "Det här saknas" rows, each linking to the page where the flaw is fixed."""
 
-    def where(one: outline.Flaw) -> str:
-        if one.section_id:
-            return address(found, "section", section_id=one.section_id)
-        if one.initiative_id:
-            return address(found, "initiative", initiative_id=one.initiative_id)
-        return address(found, "checks") if one.check else one.href
+    def flaw_url(flaw: outline.Flaw) -> str:
+        if flaw.section_id:
+            return address(year_document, "section", section_id=flaw.section_id)
+        if flaw.initiative_id:
+            return address(year_document, "initiative", initiative_id=flaw.initiative_id)
+        return address(year_document, "checks") if flaw.check else flaw.href
 
     return [
-        {"text": one.text, "href": where(one), "kind": "missing" if one.stops else "warning"}
-        for one in flaws
+        {"text": flaw.text, "href": flaw_url(flaw), "kind": "missing" if flaw.stops else "warning"}
+        for flaw in flaws
     ]
 
 
-def section_state(draft: outline.Draft, one: outline.Written) -> tuple[str, str]:
+def section_state(draft: outline.Draft, section: outline.DraftSection) -> tuple[str, str]:
     """Return the style and label of a section's status tag."""
-    if one.text and any(remark.stops for remark in draft.remarks(one)):
-        return "missing", f"Från {one.from_year}, se fälten" if one.from_year else "Rätta ett fält"
-    if one.from_year:
-        return "warning", f"Från {one.from_year}"
-    if one.text or one.id in draft.pictures:
+    if section.text and any(remark.stops for remark in draft.remarks(section)):
+        return (
+            "missing",
+            f"Från {section.from_year}, se fälten" if section.from_year else "Rätta ett fält",
+        )
+    if section.from_year:
+        return "warning", f"Från {section.from_year}"
+    if section.text or section.id in draft.pictures:
         return "done", "Skrivet"
-    usual = outline.usual(draft.computed.kind, one.key)
-    if usual.required:
+    template = outline.get_section_template(draft.computed.kind, section.key)
+    if template.required:
         return "missing", "Text saknas"
-    return "coming", "Räknas fram" if usual.exhibits else "Valfritt"
+    return "coming", "Räknas fram" if template.exhibits else "Valfritt"
 
 
-def _drafted(session: Session, found: YearDocument) -> dict[str, Any]:
-    draft = services.draft_of(session, found)
+def _build_draft_context(session: Session, year_document: YearDocument) -> dict[str, Any]:
+    draft = services.build_draft(session, year_document)
     rows, numbers = [], draft.numbers
-    for one in (section for section in draft.sections if not section.is_annex):
-        kind, state = section_state(draft, one)
-        href = address(found, "section", section_id=one.id)
+    for body_section in (section for section in draft.sections if not section.is_annex):
+        kind, state = section_state(draft, body_section)
+        href = address(year_document, "section", section_id=body_section.id)
         rows.append(
-            {"id": one.id, "anchor": f"avsnitt-{one.id}", "text": one.heading, "href": href}
-            | {"kind": kind, "state": state, "number": numbers.get(one.id, "")}
-            | {"note": "Skrivs ut bland noterna" if draft.is_note(one) else ""}
+            {
+                "id": body_section.id,
+                "anchor": f"avsnitt-{body_section.id}",
+                "text": body_section.heading,
+                "href": href,
+            }
+            | {"kind": kind, "state": state, "number": numbers.get(body_section.id, "")}
+            | {"note": "Skrivs ut bland noterna" if draft.is_note(body_section) else ""}
         )
     # The section list already shows the warnings about sections.
-    flaws = [one for one in draft.flaws if one.stops or not one.section_id]
-    days = list_part_year_end_dates(session, found.year) if found.kind is PaperKind.INTERIM else []
+    flaws = [flaw for flaw in draft.flaws if flaw.stops or not flaw.section_id]
+    period_ends = (
+        list_part_year_end_dates(session, year_document.year)
+        if year_document.kind is PaperKind.INTERIM
+        else []
+    )
     return {
         "rows": rows,
-        "periods": days,
-        "sent_back": queries.sent_back(session, found),
-        "until": found.until if found.until in days else max(days, default=None),
-        "flaws": flaw_lines(found, flaws),
-        "annexes": _list_annex_rows(found, draft),
-        "initiatives": [_build_initiative_row(found, page) for page in draft.pages],
+        "periods": period_ends,
+        "sent_back": queries.get_referral_text(session, year_document),
+        "until": year_document.until
+        if year_document.until in period_ends
+        else max(period_ends, default=None),
+        "flaws": build_flaw_rows(year_document, flaws),
+        "annexes": _list_annex_rows(year_document, draft),
+        "initiatives": [_build_initiative_row(year_document, page) for page in draft.pages],
         "cover": draft.cover,
         "checks": len(draft.checks),
     }
 
 
 def _list_annex_rows(document: YearDocument, draft: outline.Draft) -> list[dict[str, Any]]:
-    own = {section.key: section for section in draft.sections if section.is_annex}
+    custom_annexes = {section.key: section for section in draft.sections if section.is_annex}
     rows: list[dict[str, Any]] = []
     numbers = draft.annex_numbers
     for key in draft.chosen_annexes:
         kind, state, href = "coming", "Räknas fram" if key in numbers else "Tom", ""
-        if key in own:
-            kind, state = section_state(draft, own[key])
-            href = address(document, "section", section_id=own[key].id)
+        if key in custom_annexes:
+            kind, state = section_state(draft, custom_annexes[key])
+            href = address(document, "section", section_id=custom_annexes[key].id)
         rows.append(
             {
                 "id": key,
@@ -263,121 +300,147 @@ def _build_initiative_row(document: YearDocument, page: InitiativePage) -> dict[
     return {"text": page.facts.name, "href": href, "kind": kind, "state": state}
 
 
-def _frozen(session: Session, found: YearDocument) -> dict[str, Any]:
-    actor, awaited = require_actor(), queries.awaited(session, found)
-    able = list_person_ids_with_login(session) if awaited else ()
-    cited = [DecisionCited(found.record_id, found.paragraph_label)] if found.record_id else []
+def _build_frozen_context(session: Session, year_document: YearDocument) -> dict[str, Any]:
+    actor, awaited = require_actor(), queries.list_awaited_signers(session, year_document)
+    ids_with_login = list_person_ids_with_login(session) if awaited else ()
+    cited = (
+        [DecisionCited(year_document.record_id, year_document.paragraph_label)]
+        if year_document.record_id
+        else []
+    )
     return {
         "may_write": actor.may(domain.WRITE_DOCUMENT),
-        "is_public": secrecy.is_public(session, found),
+        "is_public": secrecy.is_public(session, year_document),
         "may_audit": actor.may(domain.HAND_IN_AUDIT),
         "awaited": awaited,
-        "no_login": join_words(one.name for one in awaited if one.person_id not in able),
-        "may_sign": any(one.person_id == actor.person_id for one in awaited),
-        "how": documents.how,
+        "no_login": join_words(
+            signer.name for signer in awaited if signer.person_id not in ids_with_login
+        ),
+        "may_sign": any(signer.person_id == actor.person_id for signer in awaited),
+        "how": documents.describe_signature,
         "letter_of": outbox.get_status,
-        "changed": services.changed_since(session, found),
-        "export": queries.sealed(session, found),
+        "changed": services.find_changes_since_freeze(session, year_document),
+        "export": queries.find_sealed_export(session, year_document),
         "decision_href": next(iter(map_decision_urls(session, actor, cited).values()), ""),
-        "meeting": queries.meeting(session, found),
-        "answers": queries.members_answers(session, found) if found.audit_id else [],
+        "meeting": queries.find_deciding_meeting(session, year_document),
+        "answers": queries.list_member_answers(session, year_document)
+        if year_document.audit_id
+        else [],
     }
 
 
-@pages.get(f"{ONE}/text")
+@pages.get(f"{DOCUMENT_PATH}/text")
 @requires(READ_DOCUMENT)
 def read(year: int, name: str) -> ViewResponse:
     """Show the whole document as it is printed."""
-    found = load(year, name, READ_DOCUMENT)
-    paper = services.paper_of(db.session(), found)
-    changed = services.changed_since(db.session(), found)
+    year_document = get_document_or_404(year, name, READ_DOCUMENT)
+    paper = services.load_paper(db.session(), year_document)
+    changed = services.find_changes_since_freeze(db.session(), year_document)
     return render_template(
         "reporting/annual_report/read.html",
-        found=found,
+        found=year_document,
         paper=paper,
-        tag=state_tag(found),
+        tag=state_tag(year_document),
         changed=changed,
     )
 
 
-@pages.get(f"{ONE}/dokument.docx")
+@pages.get(f"{DOCUMENT_PATH}/dokument.docx")
 @requires(READ_DOCUMENT)
 def word(year: int, name: str) -> ViewResponse:
     """Download the Word file: the stored one, or a freshly rendered draft."""
-    session, found = db.session(), load(year, name, READ_DOCUMENT)
-    if found.state is not DocumentState.DRAFTING:
-        return web.download_stored(db.or_404(found.final or found.frozen))
-    content = render_word(session, services.paper_of(session, found))
-    return web.download(content, filename=f"{found.title}, utkast.docx", media_type=DOCX)
+    session, year_document = db.session(), get_document_or_404(year, name, READ_DOCUMENT)
+    if year_document.state is not DocumentState.DRAFTING:
+        return web.download_stored(db.or_404(year_document.final or year_document.frozen))
+    content = render_word(session, services.load_paper(session, year_document))
+    return web.download(content, filename=f"{year_document.title}, utkast.docx", media_type=DOCX)
 
 
-@pages.get(f"{ONE}/tabeller.xlsx")
+@pages.get(f"{DOCUMENT_PATH}/tabeller.xlsx")
 @requires(READ_DOCUMENT)
 def workbook(year: int, name: str) -> ViewResponse:
     """Download the document's tables as an Excel file."""
-    found = load(year, name, READ_DOCUMENT)
-    paper = services.paper_of(db.session(), found)
-    content = render_workbook(found.title, iter_tables((*paper.chapters, *paper.annexes)))
-    return download_xlsx(content, found.title)
+    year_document = get_document_or_404(year, name, READ_DOCUMENT)
+    paper = services.load_paper(db.session(), year_document)
+    content = render_workbook(year_document.title, iter_tables((*paper.chapters, *paper.annexes)))
+    return download_xlsx(content, year_document.title)
 
 
-@pages.get(f"{ONE}/filer/<int:file_id>")
+@pages.get(f"{DOCUMENT_PATH}/filer/<int:file_id>")
 @requires(READ_DOCUMENT)
 def file(year: int, name: str, file_id: int) -> ViewResponse:
     """Download the frozen file, or another file that belongs to the document."""
-    found = load(year, name, READ_DOCUMENT)
-    return web.download_stored(queries.file_of(db.session(), found, file_id))
+    year_document = get_document_or_404(year, name, READ_DOCUMENT)
+    return web.download_stored(queries.get_document_file(db.session(), year_document, file_id))
 
 
-def tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
+def list_document_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """List the user's tasks for the documents that have been frozen."""
     if not actor.may(READ_DOCUMENT):
         return []
-    return [task for one in queries.under_way(session) if (task := _task(session, actor, one))]
+    return [
+        task
+        for year_document in queries.list_documents_in_progress(session)
+        if (task := _find_task(session, actor, year_document))
+    ]
 
 
-def _task(session: Session, actor: Actor, found: YearDocument) -> Task | None:
-    if found.state is DocumentState.ADOPTED and actor.may(domain.SIGN_DOCUMENT):
-        if any(one.person_id == actor.person_id for one in queries.awaited(session, found)):
-            text, due = f"Underteckna {found.title.lower()}", date(found.year + 1, 3, 31)
-            return Task(text, address(found, "sign"), due, mine=True, act="Läs och underteckna")
-    elif found.state is DocumentState.SIGNED and is_auditor(actor, None):
-        text = f"Lämna revisionsberättelsen för {found.year}"
-        return Task(text, address(found, "audit"), mine=True)
+def _find_task(session: Session, actor: Actor, year_document: YearDocument) -> Task | None:
+    if year_document.state is DocumentState.ADOPTED and actor.may(domain.SIGN_DOCUMENT):
+        if any(
+            signer.person_id == actor.person_id
+            for signer in queries.list_awaited_signers(session, year_document)
+        ):
+            text, due = (
+                f"Underteckna {year_document.title.lower()}",
+                date(year_document.year + 1, 3, 31),
+            )
+            return Task(
+                text, address(year_document, "sign"), due, mine=True, act="Läs och underteckna"
+            )
+    elif year_document.state is DocumentState.SIGNED and is_auditor(actor, None):
+        text = f"Lämna revisionsberättelsen för {year_document.year}"
+        return Task(text, address(year_document, "audit"), mine=True)
     if not actor.may(domain.WRITE_DOCUMENT):
         return None
-    if found.state is DocumentState.DRAFTING:
-        return Task(f"{found.title}: gör klart och lås igen", found.path)
-    step = journey.next_step(queries.standing(session, found))
-    if not step.page or step.stage is journey.Stage.AUDIT:
+    if year_document.state is DocumentState.DRAFTING:
+        return Task(f"{year_document.title}: gör klart och lås igen", year_document.path)
+    step = progress.next_step(queries.load_progress(session, year_document))
+    if not step.page or step.stage is progress.Stage.AUDIT:
         return None
-    href = f"{found.path}/{step.page}"
-    return Task(f"{found.title}: {step.label.lower()}", href, others=step.page == "ansvarsfrihet")
+    href = f"{year_document.path}/{step.page}"
+    return Task(
+        f"{year_document.title}: {step.label.lower()}", href, others=step.page == "ansvarsfrihet"
+    )
 
 
-def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+def build_case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Build the case page's panel with a link to the case's year document."""
-    found = queries.of_case(session, case.id)
-    if found is None or not actor.may(READ_DOCUMENT, found):
+    year_document = queries.find_document_by_case(session, case.id)
+    if year_document is None or not actor.may(READ_DOCUMENT, year_document):
         return CasePanel()
-    said = "Ersatt av en rättad version" if found.replaced_on else domain.STATE_WORDS[found.state]
-    link = PanelLink(found.title, address(found), note=said)
+    state_label = (
+        "Ersatt av en rättad version"
+        if year_document.replaced_on
+        else domain.STATE_LABELS[year_document.state]
+    )
+    link = PanelLink(year_document.title, address(year_document), note=state_label)
     return CasePanel("Årets dokument", (link,))
 
 
-def withheld_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+def build_withheld_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Build the office's panel of documents that a case's secrecy keeps off the web (rule O3)."""
     if not (case.confidentiality_provision and actor.may(domain.WRITE_DOCUMENT)):
         return CasePanel()
     note = "Dokumentet nämner en insats med sekretess."
     links = tuple(
         PanelLink(document.title, address(document), note, "Pröva om det kan publiceras", "warning")
-        for document in secrecy.list_withheld(session, case.id)
+        for document in secrecy.list_withheld_documents(session, case.id)
     )
     return CasePanel("Visas inte längre på webben", links)
 
 
 def may_read_pdf(session: Session, actor: Actor | None, export: PdfExport) -> bool:
     """Say whether somebody may read the sealed PDF of a document of the year."""
-    found = queries.of_final(session, export.source_id)
-    return found is not None and READ_DOCUMENT.allows(actor, found)
+    year_document = queries.find_document_by_final_file(session, export.source_id)
+    return year_document is not None and READ_DOCUMENT.allows(actor, year_document)

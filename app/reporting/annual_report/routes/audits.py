@@ -13,25 +13,33 @@ from app.reporting.annual_report import forms, queries, routes
 from app.reporting.annual_report.domain import HAND_IN_AUDIT, WRITE_DOCUMENT, DocumentState
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import secrecy
-from app.reporting.annual_report.routes import ONE, done, load, only_in, pages
+from app.reporting.annual_report.routes import (
+    DOCUMENT_PATH,
+    get_document_or_404,
+    pages,
+    redirect_unless_state,
+    redirect_with_message,
+)
 from app.reporting.annual_report.services import audits
 
-_REPORT = "revisionsberattelse/<int:file_id>"
+_REPORT_PATH = "revisionsberattelse/<int:file_id>"
 
 
-@pages.route(f"{ONE}/revisionsberattelse", methods=GET_POST)
+@pages.route(f"{DOCUMENT_PATH}/revisionsberattelse", methods=GET_POST)
 @requires(HAND_IN_AUDIT)
 def audit(year: int, name: str) -> ViewResponse:
     """Upload a revisionsberättelse; ``?ersatter=`` gives the file id of the one it replaces."""
     states = DocumentState.SIGNED, DocumentState.AUDITED, DocumentState.CLOSED
-    document = only_in(load(year, name, HAND_IN_AUDIT), *states)
+    document = redirect_unless_state(get_document_or_404(year, name, HAND_IN_AUDIT), *states)
     replaces_id = coerce_id(request.args["ersatter"]) if "ersatter" in request.args else None
     replaced = queries.find_audit_report(document, replaces_id)
     form = forms.AuditForm(
         data={"auditor": replaced.auditor if replaced else _guess_auditor(document)}
     )
-    if form.run_on_submit(audits.take_audit, document_id=document.id, replaces_id=replaces_id):
-        return done("Revisionsberättelsen är lämnad och registrerad.", document)
+    if form.run_on_submit(
+        audits.register_audit_report, document_id=document.id, replaces_id=replaces_id
+    ):
+        return redirect_with_message("Revisionsberättelsen är lämnad och registrerad.", document)
     return form.render("reporting/annual_report/audit.html", found=document, replaced=replaced)
 
 
@@ -39,16 +47,16 @@ def _guess_auditor(document: YearDocument) -> str:
     """Return the auditor who is logged in, or the only one who has not handed in a report."""
     if is_auditor(actor := require_actor(), None):
         return actor.name
-    names = {seat.name for seat in queries.auditors(db.session())}
+    names = {seat.name for seat in queries.list_current_auditors(db.session())}
     names -= {report.auditor for report in document.audits}
     return names.pop() if len(names) == 1 else ""
 
 
-@pages.route(f"{ONE}/{_REPORT}/ta-bort", methods=GET_POST)
+@pages.route(f"{DOCUMENT_PATH}/{_REPORT_PATH}/ta-bort", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def remove_audit(year: int, name: str, file_id: int) -> ViewResponse:
     """Ask for confirmation, then remove a revisionsberättelse."""
-    document = load(year, name, WRITE_DOCUMENT)
+    document = get_document_or_404(year, name, WRITE_DOCUMENT)
     report = db.or_404(queries.find_audit_report(document, file_id))
     if request.method != "POST":
         return render_template(
@@ -58,18 +66,18 @@ def remove_audit(year: int, name: str, file_id: int) -> ViewResponse:
             consequence="Den skickas och publiceras inte längre. Filen finns kvar i diariet.",
             label="Ta bort revisionsberättelsen",
         )
-    routes.act(audits.remove_audit, document, file_id=file_id)
-    return done("Revisionsberättelsen är borttagen.", document)
+    routes.run_document_service(audits.remove_audit, document, file_id=file_id)
+    return redirect_with_message("Revisionsberättelsen är borttagen.", document)
 
 
-@pages.route(f"{ONE}/{_REPORT}/publicera", methods=GET_POST)
+@pages.route(f"{DOCUMENT_PATH}/{_REPORT_PATH}/publicera", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def publish_audit(year: int, name: str, file_id: int) -> ViewResponse:
     """Review the sensitive findings in a revisionsberättelse, and publish it."""
-    document, form = load(year, name, WRITE_DOCUMENT), forms.PublishAuditForm()
+    document, form = get_document_or_404(year, name, WRITE_DOCUMENT), forms.PublishAuditForm()
     report = db.or_404(queries.find_audit_report(document, file_id))
     if form.run_on_submit(audits.publish_audit, document_id=document.id, file_id=file_id):
-        return done("Revisionsberättelsen är publicerad.", document)
+        return redirect_with_message("Revisionsberättelsen är publicerad.", document)
     return form.render(
         "reporting/annual_report/publish_audit.html",
         found=document,
@@ -78,11 +86,11 @@ def publish_audit(year: int, name: str, file_id: int) -> ViewResponse:
     )
 
 
-@pages.get(f"/arsredovisningar/{routes.YEAR}/{routes.NAME}/{_REPORT}")
+@pages.get(f"/arsredovisningar/{routes.YEAR_SEGMENT}/{routes.KIND_SEGMENT}/{_REPORT_PATH}")
 @requires(PUBLIC)
 def public_audit(year: int, name: str, file_id: int) -> ViewResponse:
     """Download a published revisionsberättelse, without a login."""
-    document = db.or_404(queries.find(db.session(), routes.KINDS[name], year))
+    document = db.or_404(queries.find_document(db.session(), routes.KINDS_BY_SLUG[name], year))
     report = db.or_404(queries.find_audit_report(document, file_id))
     if not (report.published_on and secrecy.is_public(db.session(), document)):
         raise NotFound

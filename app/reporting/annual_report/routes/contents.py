@@ -12,24 +12,33 @@ from app.reporting.annual_report import forms, queries, routes, services
 from app.reporting.annual_report.domain import WRITE_DOCUMENT, initiatives, outline
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import contents as content_queries
-from app.reporting.annual_report.routes import ONE, done, load_draft, pages
+from app.reporting.annual_report.routes import (
+    DOCUMENT_PATH,
+    get_draft_for_editing,
+    pages,
+    redirect_with_message,
+)
 from app.reporting.annual_report.services import contents
 
-_PICTURE = f"{ONE}/bilder/<int:picture_id>"
+_PICTURE_PATH = f"{DOCUMENT_PATH}/bilder/<int:picture_id>"
 
 
-def _return_to_place(sentence: str, document: YearDocument, section_id: int | None) -> ViewResponse:
+def _redirect_to_picture_owner(
+    message: str, document: YearDocument, section_id: int | None
+) -> ViewResponse:
     """Redirect to the picture's section, or to the cover page if it has none."""
     if section_id is None:
-        return done(sentence, document, "cover")
-    return done(sentence, document, "section", section_id=section_id, _anchor="bilder")
+        return redirect_with_message(message, document, "cover")
+    return redirect_with_message(
+        message, document, "section", section_id=section_id, _anchor="bilder"
+    )
 
 
-def _add_picture(document: YearDocument, section_id: int | None) -> ViewResponse:
-    section = queries.section(document, section_id) if section_id is not None else None
+def _handle_picture_upload(document: YearDocument, section_id: int | None) -> ViewResponse:
+    section = queries.get_section(document, section_id) if section_id is not None else None
     form = forms.NewPictureForm()
     if form.run_on_submit(contents.add_picture, document_id=document.id, section_id=section_id):
-        return _return_to_place("Bilden är tillagd.", document, section_id)
+        return _redirect_to_picture_owner("Bilden är tillagd.", document, section_id)
     return form.render(
         "reporting/annual_report/new_picture.html",
         found=document,
@@ -40,60 +49,60 @@ def _add_picture(document: YearDocument, section_id: int | None) -> ViewResponse
     )
 
 
-@pages.route(f"{ONE}/omslag", methods=GET_POST)
+@pages.route(f"{DOCUMENT_PATH}/omslag", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def cover(year: int, name: str) -> ViewResponse:
     """Show and upload the cover picture of a draft."""
-    return _add_picture(load_draft(year, name), None)
+    return _handle_picture_upload(get_draft_for_editing(year, name), None)
 
 
-@pages.route(f"{ONE}/avsnitt/<int:section_id>/bild", methods=GET_POST)
+@pages.route(f"{DOCUMENT_PATH}/avsnitt/<int:section_id>/bild", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def new_picture(year: int, name: str, section_id: int) -> ViewResponse:
     """Upload a picture to a section of a draft."""
-    return _add_picture(load_draft(year, name), section_id)
+    return _handle_picture_upload(get_draft_for_editing(year, name), section_id)
 
 
-@pages.route(_PICTURE, methods=GET_POST)
+@pages.route(_PICTURE_PATH, methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def picture(year: int, name: str, picture_id: int) -> ViewResponse:
     """Edit a picture's texts, move it up, or remove it."""
-    document = load_draft(year, name)
+    document = get_draft_for_editing(year, name)
     row = content_queries.get_picture(document, picture_id)
     section_id, action = row.section_id, request.form.get("do")
     if action == "remove":
-        routes.act(contents.remove_picture, document, picture_id=picture_id)
-        return _return_to_place("Bilden är borttagen.", document, section_id)
+        routes.run_document_service(contents.remove_picture, document, picture_id=picture_id)
+        return _redirect_to_picture_owner("Bilden är borttagen.", document, section_id)
     if action == "up":
-        routes.act(contents.move_picture_up, document, picture_id=picture_id)
-        return _return_to_place("Bilden är flyttad.", document, section_id)
+        routes.run_document_service(contents.move_picture_up, document, picture_id=picture_id)
+        return _redirect_to_picture_owner("Bilden är flyttad.", document, section_id)
     form = forms.PictureForm(data={"alt_text": row.alt_text, "caption": row.caption})
     if form.run_on_submit(
-        contents.describe_picture, document_id=document.id, picture_id=picture_id
+        contents.update_picture_texts, document_id=document.id, picture_id=picture_id
     ):
-        return _return_to_place("Bildens texter är sparade.", document, section_id)
+        return _redirect_to_picture_owner("Bildens texter är sparade.", document, section_id)
     return form.render("reporting/annual_report/picture.html", found=document, picture=row)
 
 
-@pages.route(f"{ONE}/bilagor", methods=GET_POST)
+@pages.route(f"{DOCUMENT_PATH}/bilagor", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def annexes(year: int, name: str) -> ViewResponse:
     """Choose the annexes."""
-    document = load_draft(year, name)
+    document = get_draft_for_editing(year, name)
     form = forms.AnnexForm(data={"annexes": document.annexes})
     form.annexes.choices = contents.list_annex_names(document)
     if form.run_on_submit(
         contents.choose_annexes, document_id=document.id, annexes=form.annexes.data or ()
     ):
-        return done("Bilagorna är valda.", document)
+        return redirect_with_message("Bilagorna är valda.", document)
     return form.render("reporting/annual_report/annexes.html", found=document)
 
 
-@pages.route(f"{ONE}/bilagor/ny", methods=GET_POST)
+@pages.route(f"{DOCUMENT_PATH}/bilagor/ny", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def new_annex(year: int, name: str) -> ViewResponse:
     """Add a custom annex to a draft."""
-    document, form = load_draft(year, name), forms.NewAnnexForm()
+    document, form = get_draft_for_editing(year, name), forms.NewAnnexForm()
     if form.validate_on_submit() and (
         annex := form.run_for_result(
             contents.add_annex,
@@ -102,33 +111,37 @@ def new_annex(year: int, name: str) -> ViewResponse:
             **form.service_kwargs,
         )
     ):
-        return done("Bilagan är tillagd.", document, "section", section_id=annex.id)
+        return redirect_with_message(
+            "Bilagan är tillagd.", document, "section", section_id=annex.id
+        )
     return form.render("reporting/annual_report/new_annex.html", found=document)
 
 
-@pages.post(f"{ONE}/bilagor/ordning")
+@pages.post(f"{DOCUMENT_PATH}/bilagor/ordning")
 @requires(WRITE_DOCUMENT)
 def order_annexes(year: int, name: str) -> ViewResponse:
     """Move one annex ("up:social"), or put all in the order that was dragged."""
-    document = load_draft(year, name)
+    document = get_draft_for_editing(year, name)
     order = [key for key in request.form.get("order", "").split(",") if key]
     direction, _, key = request.form.get("do", "").partition(":")
     if not order and key in document.annexes:
-        order = outline.moved(document.annexes, key, -1 if direction == "up" else 1)
-    routes.act(contents.order_annexes, document, order=order)
+        order = outline.move_in_order(document.annexes, key, -1 if direction == "up" else 1)
+    routes.run_document_service(contents.order_annexes, document, order=order)
     if web.wants_json():
-        numbers = services.draft_of(db.session(), document).annex_numbers
+        numbers = services.build_draft(db.session(), document).annex_numbers
         return jsonify(rows={key: {"number": numbers.get(key, "")} for key in order})
     return web.redirect_to("annual_report.document", year=year, name=name, _anchor="bilagor")
 
 
-@pages.route(f"{ONE}/insatser/<int:initiative_id>", methods=GET_POST)
+@pages.route(f"{DOCUMENT_PATH}/insatser/<int:initiative_id>", methods=GET_POST)
 @requires(WRITE_DOCUMENT)
 def initiative(year: int, name: str, initiative_id: int) -> ViewResponse:
     """Review and edit the initiative owner's texts that the document will print."""
-    document = load_draft(year, name)
-    by_id = {page.facts.id: page for page in services.draft_of(db.session(), document).pages}
-    page = db.or_404(by_id.get(initiative_id))
+    document = get_draft_for_editing(year, name)
+    pages_by_id = {
+        page.facts.id: page for page in services.build_draft(db.session(), document).pages
+    }
+    page = db.or_404(pages_by_id.get(initiative_id))
     form = forms.InitiativeForm(data=page.offered_texts)
     if form.run_on_submit(
         contents.review_initiative,
@@ -136,11 +149,15 @@ def initiative(year: int, name: str, initiative_id: int) -> ViewResponse:
         initiative_id=initiative_id,
         checksum=request.args.get("underlag", ""),
     ):
-        sentence = f"Texten om {page.facts.name} är granskad."
-        unread = [key for key, other in by_id.items() if other.needs_review and other is not page]
-        if unread:
-            return done(sentence, document, "initiative", initiative_id=unread[0])
-        return done(sentence, document, _anchor="insatser")
+        message = f"Texten om {page.facts.name} är granskad."
+        unreviewed_ids = [
+            key for key, other in pages_by_id.items() if other.needs_review and other is not page
+        ]
+        if unreviewed_ids:
+            return redirect_with_message(
+                message, document, "initiative", initiative_id=unreviewed_ids[0]
+            )
+        return redirect_with_message(message, document, _anchor="insatser")
     return form.render(
         "reporting/annual_report/initiative.html",
         found=document,

@@ -29,7 +29,7 @@ from app.reporting.annual_report.domain.outline import (
     ANNEXES,
     AnnexKind,
     Draft,
-    Written,
+    DraftSection,
 )
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import contents as content_queries
@@ -39,32 +39,34 @@ from app.reporting.goals import queries as goal_queries
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
-note = audit_log.Recorder("year_document")
-advance = audit_log.Transitioner(DOCUMENT_MACHINE)
+record_audit = audit_log.Recorder("year_document")
+transition = audit_log.Transitioner(DOCUMENT_MACHINE)
 
 
-def locked_in(session: Session, document_id: int, state: DocumentState) -> YearDocument:
+def lock_document_in_state(
+    session: Session, document_id: int, state: DocumentState
+) -> YearDocument:
     """Lock and return a document, requiring it to be in the given state.
 
     Raises:
         DomainError: ``year_document.frozen`` or ``.not_proposed`` when it is in another state.
     """
-    found = queries.document(session, document_id, locked=True)
-    if found.state is state:
-        return found
+    document = queries.get_document(session, document_id, locked=True)
+    if document.state is state:
+        return document
     if state is DocumentState.DRAFTING:
         raise DomainError("year_document.frozen")
     raise DomainError("year_document.not_proposed")
 
 
-def check_day(day: date, first: date) -> None:
+def require_day_in_range(day: date, earliest: date) -> None:
     """Reject a day before the earliest possible one, or in the future.
 
     Raises:
         DomainError: ``year_document.day_outside`` on ``day``.
     """
-    if not first <= day <= clock.today():
-        raise DomainError("year_document.day_outside", field="day", first=format_day(first))
+    if not earliest <= day <= clock.today():
+        raise DomainError("year_document.day_outside", field="day", first=format_day(earliest))
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,13 +77,13 @@ class Upload:
     content: bytes
 
 
-def take_in(
+def register_incoming_file(
     session: Session,
     actor: Actor | None,
-    found: YearDocument,
+    document: YearDocument,
     file: Upload,
     *,
-    what: str,
+    title: str,
     sender: str,
 ) -> FileVersion:
     """Store an upload and register it as incoming in the document's case (rule O1).
@@ -93,7 +95,7 @@ def take_in(
         session,
         actor=actor,
         kind="bilaga",
-        title=what,
+        title=title,
         filename=file.filename,
         media_type=validate_upload(file.filename, file.content),
         content=file.content,
@@ -101,8 +103,8 @@ def take_in(
     register.register_record(
         session,
         actor=actor,
-        case_id=db.or_404(found.case_id),
-        content=what,
+        case_id=db.or_404(document.case_id),
+        content=title,
         direction=RecordDirection.IN,
         counterpart=sender,
         file_version_ids=[stored.id],
@@ -110,59 +112,76 @@ def take_in(
     return stored
 
 
-_BEFORE_THE_BOARD = {DocumentState.DRAFTING, DocumentState.PROPOSED}
+_UNADOPTED_STATES = {DocumentState.DRAFTING, DocumentState.PROPOSED}
 
 
-def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> Draft:
+def build_draft(session: Session, document: YearDocument, *, annexes: bool = True) -> Draft:
     """Build a document's draft with today's figures; ``annexes=False`` skips the annexes."""
-    signed = queries.signed_tables(session, found.year - 1)
-    computed = build_statements(session, found.kind, found.year, signed=signed, until=found.until)
-    computed = thousands.convert_statements(computed) if found.in_thousands else computed
-    goals = goal_queries.goals_table(
-        session, found.year, results=found.kind is not PaperKind.PLAN, as_of=computed.as_of
+    signed_tables = queries.list_signed_tables(session, document.year - 1)
+    computed = build_statements(
+        session, document.kind, document.year, signed=signed_tables, until=document.until
     )
-    last_day = computed.as_of or date(found.year, 12, 31)
-    annual = goals and found.kind is PaperKind.ANNUAL
-    if annual and (text := _goals_lack(session, found, whole=annexes)):
-        open_goals = MissingInput(text, f"/mal/{found.year}", stops=False)
+    computed = thousands.convert_statements(computed) if document.in_thousands else computed
+    goals = goal_queries.build_goals_table(
+        session, document.year, results=document.kind is not PaperKind.PLAN, as_of=computed.as_of
+    )
+    last_day = computed.as_of or date(document.year, 12, 31)
+    has_annual_goals = goals and document.kind is PaperKind.ANNUAL
+    if has_annual_goals and (
+        text := _describe_goals_problem(session, document, check_outdated=annexes)
+    ):
+        open_goals = MissingInput(text, f"/mal/{document.year}", stops=False)
         computed = replace(computed, lacks=(*computed.lacks, open_goals))
-    has_period = found.kind is PaperKind.INTERIM and "income_statement" in computed.exhibits
+    has_period = document.kind is PaperKind.INTERIM and "income_statement" in computed.exhibits
     if has_period and (text := domain.check_interim_period(last_day)):
         period = MissingInput(text, "/bokforing", stops=False)
         computed = replace(computed, lacks=(*computed.lacks, period))
-    chosen = [one for one in ANNEXES[found.kind] if annexes and one in found.annexes]
+    chosen_annexes = [
+        annex_kind
+        for annex_kind in ANNEXES[document.kind]
+        if annexes and annex_kind in document.annexes
+    ]
     pages = []
-    if AnnexKind.INITIATIVES in chosen:
-        pages = build_initiative_pages(session, found, computed, last_day)
+    if AnnexKind.INITIATIVES in chosen_annexes:
+        pages = build_initiative_pages(session, document, computed, last_day)
     pictures = defaultdict(list)
-    for picture in found.pictures:
-        pictures[picture.section_id].append(content_queries.to_exhibit(found, picture))
-    is_annual = found.kind is PaperKind.ANNUAL
+    for picture in document.pictures:
+        pictures[picture.section_id].append(content_queries.to_exhibit(document, picture))
+    is_annual = document.kind is PaperKind.ANNUAL
     return Draft(
-        [db.from_row(Written, one) for one in found.sections],
+        [db.from_row(DraftSection, section) for section in document.sections],
         computed,
         goals,
         {
-            annex: build_annex(session, found, annex, computed=computed, goals=goals, pages=pages)
-            for annex in chosen
+            annex: build_annex(
+                session, document, annex, computed=computed, goals=goals, pages=pages
+            )
+            for annex in chosen_annexes
         },
-        found.explanations,
-        annex_order=found.annexes,
+        document.explanations,
+        annex_order=document.annexes,
         pictures=dict(pictures),
-        board=content_queries.build_board_table(session, found.year) if is_annual else None,
+        board=content_queries.build_board_table(session, document.year) if is_annual else None,
         pages=pages,
         secret_names=sorted(initiative_queries.list_secret_names(session)),
     )
 
 
-def _goals_lack(session: Session, found: YearDocument, *, whole: bool) -> str:
+def _describe_goals_problem(
+    session: Session, document: YearDocument, *, check_outdated: bool
+) -> str:
     """Return a warning if the year's goal results are not final or are outdated, else ""."""
-    final = goal_queries.final_year(session, found.year)
-    if final is None:
-        return f"Resultaten av förbundets mål för {found.year} är inte fastställda."
-    if whole and found.state is DocumentState.DRAFTING and goal_queries.is_outdated(session, final):
+    final_year = goal_queries.find_final_year(session, document.year)
+    if final_year is None:
+        return f"Resultaten av förbundets mål för {document.year} är inte fastställda."
+    if (
+        check_outdated
+        and document.state is DocumentState.DRAFTING
+        and goal_queries.is_outdated(session, final_year)
+    ):
         return (
-            f"Underlaget för målen {found.year} har ändrats sedan de fastställdes, och dokumentet "
+            f"Underlaget för målen {document.year} har ändrats sedan de fastställdes, och "
+            "dokumentet "
             "har de gamla siffrorna. Lås upp uppföljningen under Mål om de nya ska komma med."
         )
     return ""
@@ -174,53 +193,66 @@ def build_paper(
     """Build the printable form of a draft, dated today."""
     today = clock.today()
     members = content_queries.list_member_names(session, document.year)
-    board = queries.regulars(session, today)
-    return documents.paper(document, draft, board, today, state, members=members)
+    board = queries.list_board_regulars(session, today)
+    return documents.build_paper(document, draft, board, today, state, members=members)
 
 
-def paper_of(session: Session, found: YearDocument) -> WholeDocument:
+def load_paper(session: Session, document: YearDocument) -> WholeDocument:
     """Return the printable document: built now for a draft, otherwise as it was frozen."""
-    if found.state is not DocumentState.DRAFTING:
-        return queries.frozen_paper(found)
-    return build_paper(session, found, draft_of(session, found), documents.DRAFT)
+    if document.state is not DocumentState.DRAFTING:
+        return queries.load_frozen_paper(document)
+    return build_paper(session, document, build_draft(session, document), documents.DRAFT_LABEL)
 
 
-def plan_for_members(session: Session, year: int) -> WholeDocument | None:
+def find_plan_for_consultation(session: Session, year: int) -> WholeDocument | None:
     """Return a year's verksamhetsplan for samråd, unless something would stop its freezing."""
-    found = queries.of_year(session, year).get(PaperKind.PLAN)
-    if found is None:
+    document = queries.map_documents_by_kind(session, year).get(PaperKind.PLAN)
+    if document is None:
         return None
-    if found.state is DocumentState.DRAFTING:
-        draft = draft_of(session, found)
-        if draft.finds(found.path) or any(one.stops for one in draft.flaws):
+    if document.state is DocumentState.DRAFTING:
+        draft = build_draft(session, document)
+        if draft.scan_for_personal_numbers(document.path) or any(
+            flaw.stops for flaw in draft.flaws
+        ):
             return None
-    if found.state not in _BEFORE_THE_BOARD:
+    if document.state not in _UNADOPTED_STATES:
         return None
-    paper, names = paper_of(session, found), initiative_queries.list_secret_names(session)
-    return None if secrecy.find_names_in_paper(paper, names) else paper
+    paper, secret_names = (
+        load_paper(session, document),
+        initiative_queries.list_secret_names(session),
+    )
+    return None if secrecy.find_names_in_paper(paper, secret_names) else paper
 
 
-class Changes(NamedTuple):
+class FigureChanges(NamedTuple):
     """How today's figures differ from a frozen document: table captions and key amounts."""
 
     captions: Sequence[str]
     amounts: Sequence[str]
 
 
-def changed_since(session: Session, found: YearDocument) -> Changes | None:
+def find_changes_since_freeze(session: Session, document: YearDocument) -> FigureChanges | None:
     """Return what has changed since a document was frozen, if anything."""
-    if not domain.follows_books(found.kind, found.state):
+    if not domain.must_match_books(document.kind, document.state):
         return None
-    now = draft_of(session, found).tables
-    if snapshots.hash_figures(now) == found.figures_sha256:
+    current_tables = build_draft(session, document).tables
+    if snapshots.hash_figures(current_tables) == document.figures_sha256:
         return None
-    frozen = queries.frozen_paper(found)
-    then = [*iter_tables((*frozen.chapters, *frozen.annexes))]
+    frozen = queries.load_frozen_paper(document)
+    frozen_tables = [*iter_tables((*frozen.chapters, *frozen.annexes))]
     if frozen.edition < documents.EDITION:  # a table that came or went says nothing of the figures
-        shared = {table.key for table in then} & {table.key for table in now}
-        then = [table for table in then if table.key in shared]
-        now = tuple(table for table in now if table.key in shared)
-    captions = snapshots.list_changed_tables(then, checks.drop_newer_tables(now, then))
+        shared_keys = {table.key for table in frozen_tables} & {
+            table.key for table in current_tables
+        }
+        frozen_tables = [table for table in frozen_tables if table.key in shared_keys]
+        current_tables = tuple(table for table in current_tables if table.key in shared_keys)
+    captions = snapshots.list_changed_tables(
+        frozen_tables, checks.drop_newer_tables(current_tables, frozen_tables)
+    )
     return (
-        Changes(captions, [*checks.describe_changed_key_amounts(then, now)]) if captions else None
+        FigureChanges(
+            captions, [*checks.describe_changed_key_amounts(frozen_tables, current_tables)]
+        )
+        if captions
+        else None
     )

@@ -30,19 +30,21 @@ from app.reporting.annual_report import domain, notifications, queries
 from app.reporting.annual_report.domain import DocumentEvent, DocumentState, PaperKind
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.services import (
-    advance,
+    build_draft,
     build_paper,
-    draft_of,
-    locked_in,
-    note,
+    lock_document_in_state,
+    record_audit,
     signing,
+    transition,
 )
 
 if TYPE_CHECKING:
     from app.meetings.agenda.models import AgendaItem
 
 
-def freeze(session: Session, *, actor: Actor, document_id: int, release_reason: str = "") -> None:
+def freeze_document(
+    session: Session, *, actor: Actor, document_id: int, release_reason: str = ""
+) -> None:
     """Snapshot a draft's text, figures and Word file, and update any agenda that has it.
 
     Raises:
@@ -50,51 +52,57 @@ def freeze(session: Session, *, actor: Actor, document_id: int, release_reason: 
             missing or a check is neither mended nor explained (rule ADD); ``.holds_number`` on
             ``release_reason`` (rule GDPR).
     """
-    found = locked_in(session, document_id, DocumentState.DRAFTING)
-    draft = draft_of(session, found)
-    if stopping := [one.text for one in draft.flaws if one.stops]:
-        raise DomainError("year_document.flawed", flaws=" ".join(stopping))
-    finds = draft.finds(found.path)
-    screening.approve_findings(session, actor=actor, findings=finds, reason=release_reason)
-    if screening_queries.list_unapproved_findings(session, finds):
+    document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
+    draft = build_draft(session, document)
+    if blocking_flaws := [flaw.text for flaw in draft.flaws if flaw.stops]:
+        raise DomainError("year_document.flawed", flaws=" ".join(blocking_flaws))
+    findings = draft.scan_for_personal_numbers(document.path)
+    screening.approve_findings(session, actor=actor, findings=findings, reason=release_reason)
+    if screening_queries.list_unapproved_findings(session, findings):
         raise DomainError("year_document.holds_number", field="release_reason")
-    if found.kind is PaperKind.PLAN:
-        found.budget_id = budget.hold_open_version(session, actor=actor, year=found.year)
-        draft = draft_of(session, found)  # the budget is no longer called a draft
-    found.case = found.case or register.open_case(session, actor=actor, heading=found.title)
-    paper = build_paper(session, found, draft)
-    found.frozen = store_as_word(
-        session, paper, actor=actor, filename=f"{found.title}.docx", after=found.frozen
+    if document.kind is PaperKind.PLAN:
+        document.budget_id = budget.hold_open_version(session, actor=actor, year=document.year)
+        draft = build_draft(session, document)  # the budget is no longer called a draft
+    document.case = document.case or register.open_case(
+        session, actor=actor, heading=document.title
     )
-    found.chapters, found.figures_sha256 = (
+    paper = build_paper(session, document, draft)
+    document.frozen = store_as_word(
+        session, paper, actor=actor, filename=f"{document.title}.docx", after=document.frozen
+    )
+    document.chapters, document.figures_sha256 = (
         snapshots.serialize_document(paper),
         snapshots.hash_figures(draft.tables),
     )
-    sentence = f"låste dokumentet som version {found.frozen.number}"
-    advance(session, actor, found, DocumentEvent.FREEZE, sentence)
-    _renew_annex(session, actor, found)
+    message = f"låste dokumentet som version {document.frozen.number}"
+    transition(session, actor, document, DocumentEvent.FREEZE, message)
+    _update_agenda_items(session, actor, document)
 
 
-def _renew_annex(session: Session, actor: Actor, found: YearDocument) -> None:
+def _update_agenda_items(session: Session, actor: Actor, document: YearDocument) -> None:
     """Replace the annex and ruling of existing agenda items, leaving their text as it is."""
-    for ahead in list_open_board_meetings(session):
-        at = {"meeting_id": ahead.meeting_id, "case_id": db.or_404(found.case_id)}
-        if item := agenda_queries.find_item_about_case(session, **at):
-            _exchange(session, actor, found, item, summoned=ahead.summoned)
-            agenda_services.replace_ruling(session, actor, item, build_ruling(found, Verdict.ADOPT))
-            stand_on(found, ahead.held_on)
+    for meeting in list_open_board_meetings(session):
+        item_filter = {"meeting_id": meeting.meeting_id, "case_id": db.or_404(document.case_id)}
+        if item := agenda_queries.find_item_about_case(session, **item_filter):
+            _replace_agenda_annex(session, actor, document, item, summoned=meeting.summoned)
+            agenda_services.replace_ruling(
+                session, actor, item, build_ruling(document, Verdict.ADOPT)
+            )
+            set_meeting_date(document, meeting.held_on)
 
 
-def _exchange(
-    session: Session, actor: Actor, found: YearDocument, item: AgendaItem, *, summoned: bool
+def _replace_agenda_annex(
+    session: Session, actor: Actor, document: YearDocument, item: AgendaItem, *, summoned: bool
 ) -> None:
     """Replace an item's annex; after the kallelse, retitle it and notify the board."""
-    frozen = db.or_404(found.frozen)
+    frozen = db.or_404(document.frozen)
     annex = agenda_queries.find_annex_of_document(
         session, item_id=item.id, file_version_id=frozen.id
     )
     if annex and summoned and annex.file_version_id != frozen.id:
-        title = f"{found.title} (version {frozen.number}, utbytt den {format_day(clock.today())})"
+        title = (
+            f"{document.title} (version {frozen.number}, utbytt den {format_day(clock.today())})"
+        )
         edit_annex(
             session,
             actor=actor,
@@ -103,68 +111,73 @@ def _exchange(
             number=annex.number,
             secrecy=annex.secrecy,
         )
-        letter = notifications.build_new_version_notice(
-            session, found, item.meeting.body_id, item.meeting.held_on
+        email = notifications.build_new_version_notice(
+            session, document, item.meeting.body_id, item.meeting.held_on
         )
-        queue_reminder_email(session, letter, found)
-    papers = [(found.title, frozen.id, "")]
+        queue_reminder_email(session, email, document)
+    papers = [(document.title, frozen.id, "")]
     attach_stored_files(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)
 
 
-def reopen(session: Session, *, actor: Actor, document_id: int) -> None:
+def reopen_document(session: Session, *, actor: Actor, document_id: int) -> None:
     """Turn a proposal back into a draft; the frozen file stays in the register.
 
     Raises:
         DomainError: ``year_document.not_proposed``.
     """
-    found = locked_in(session, document_id, DocumentState.PROPOSED)
-    _reopen(session, actor, found, "låste upp dokumentet")
+    document = lock_document_in_state(session, document_id, DocumentState.PROPOSED)
+    _return_to_draft(session, actor, document, "låste upp dokumentet")
 
 
-def _reopen(
-    session: Session, actor: Actor | None, found: YearDocument, sentence: str, sent_back: str = ""
+def _return_to_draft(
+    session: Session, actor: Actor | None, document: YearDocument, message: str, sent_back: str = ""
 ) -> None:
-    if found.budget_id is not None:
-        budget.release_held_version(session, actor=actor, budget_id=found.budget_id)
-    found.budget_id = found.meeting_on = None
-    advance(session, actor, found, DocumentEvent.REOPEN, sentence, sent_back=sent_back)
+    if document.budget_id is not None:
+        budget.release_held_version(session, actor=actor, budget_id=document.budget_id)
+    document.budget_id = document.meeting_on = None
+    transition(session, actor, document, DocumentEvent.REOPEN, message, sent_back=sent_back)
 
 
-def place(session: Session, *, actor: Actor, document_id: int, meeting_id: int) -> None:
+def place_on_agenda(session: Session, *, actor: Actor, document_id: int, meeting_id: int) -> None:
     """Put a proposal on the agenda of a meeting of the board, and off any other.
 
     Raises:
         DomainError: ``year_document.not_proposed``; ``.no_meeting`` on ``meeting_id``.
     """
-    found = locked_in(session, document_id, DocumentState.PROPOSED)
+    document = lock_document_in_state(session, document_id, DocumentState.PROPOSED)
     meeting = next(
-        (one for one in list_open_board_meetings(session) if one.meeting_id == meeting_id), None
+        (
+            candidate
+            for candidate in list_open_board_meetings(session)
+            if candidate.meeting_id == meeting_id
+        ),
+        None,
     )
     if meeting is None:
         raise DomainError("year_document.no_meeting", field="meeting_id")
-    matter = _matter(session, found)
+    matter = _build_agenda_matter(session, document)
     if agenda_queries.find_item_about_case(session, meeting_id=meeting_id, case_id=matter.case_id):
-        _renew_annex(session, actor, found)
+        _update_agenda_items(session, actor, document)
     else:
         board_matter = db.or_404(matters.find_matter(session, matter.case_id))
         matters.place_on_agenda(board_matter, actor=actor, meeting_id=meeting_id, proposal=matter)
-    stand_on(found, meeting.held_on)
-    sentence = f"satte upp ärendet på dagordningen den {format_day(meeting.held_on)}"
-    note(session, actor, found, "placed", sentence)
+    set_meeting_date(document, meeting.held_on)
+    message = f"satte upp ärendet på dagordningen den {format_day(meeting.held_on)}"
+    record_audit(session, actor, document, "placed", message)
 
 
-def stand_on(found: YearDocument, day: date) -> None:
-    found.meeting_on = date(day.year, day.month, day.day)
-    forget_paragraph(found)
+def set_meeting_date(document: YearDocument, day: date) -> None:
+    document.meeting_on = date(day.year, day.month, day.day)
+    clear_paragraph(document)
 
 
-def forget_paragraph(found: YearDocument) -> None:
-    found.record_id, found.paragraph_label, found.clauses = None, "", []
+def clear_paragraph(document: YearDocument) -> None:
+    document.record_id, document.paragraph_label, document.clauses = None, "", []
 
 
 def build_ruling(document: YearDocument, verdict: Verdict) -> MatterRuling:
     """Return the adoption or the rejection of the file that is frozen now."""
-    clauses = domain.proposal(document.kind, document.year)
+    clauses = domain.build_proposed_clauses(document.kind, document.year)
     if verdict is Verdict.REJECT:
         clauses = (f"inte {clauses[0]}",)
     elif document.replaces:
@@ -174,52 +187,67 @@ def build_ruling(document: YearDocument, verdict: Verdict) -> MatterRuling:
     return MatterRuling(verdict, {}, clauses, document.frozen.sha256 if document.frozen else "")
 
 
-def _matter(session: Session, found: YearDocument) -> AgendaMatter:
-    background = domain.background(found.kind, found.year)
+def _build_agenda_matter(session: Session, document: YearDocument) -> AgendaMatter:
+    background = domain.build_agenda_background(document.kind, document.year)
     return AgendaMatter(
-        db.or_404(found.case_id),
-        found.title,
-        background=f"{queries.withdrawn(session, found)} {background}".strip(),
-        ruling=build_ruling(found, Verdict.ADOPT),
-        papers=(MatterPaper(found.title, db.or_404(found.frozen_id)),),
+        db.or_404(document.case_id),
+        document.title,
+        background=f"{queries.describe_correction(session, document)} {background}".strip(),
+        ruling=build_ruling(document, Verdict.ADOPT),
+        papers=(MatterPaper(document.title, db.or_404(document.frozen_id)),),
     )
 
 
-def _waits(found: YearDocument) -> bool:
-    return found.state is DocumentState.PROPOSED and not (found.meeting_on or found.record_id)
+def _is_awaiting_agenda(document: YearDocument) -> bool:
+    return document.state is DocumentState.PROPOSED and not (
+        document.meeting_on or document.record_id
+    )
 
 
-def waiting(session: Session) -> tuple[AgendaMatter, ...]:
+def list_waiting_matters(session: Session) -> tuple[AgendaMatter, ...]:
     """List the proposed documents that are on no agenda."""
-    proposed = queries.in_state(session, DocumentState.PROPOSED)
-    return tuple(_matter(session, one) for one in proposed if _waits(one))
+    proposed = queries.list_documents_in_state(session, DocumentState.PROPOSED)
+    return tuple(
+        _build_agenda_matter(session, document)
+        for document in proposed
+        if _is_awaiting_agenda(document)
+    )
 
 
-def send_back(
-    session: Session, actor: Actor | None, found: YearDocument, came: DecisionRecorded
+def refer_back(
+    session: Session, actor: Actor | None, document: YearDocument, decision: DecisionRecorded
 ) -> None:
     """Turn a proposal that the board did not adopt back into a draft."""
-    where = domain.decided_in(came.paragraph_label, came.meeting_on)
-    why = f"Styrelsen beslutade i {where} att {' och att '.join(came.clauses)}".rstrip(".") + "."
-    sentence = f"låste upp dokumentet, som inte fastställdes i {where}"
-    _reopen(session, actor, found, sentence, sent_back=why if came.clauses else "")
+    decision_text = domain.format_decision_reference(decision.paragraph_label, decision.meeting_on)
+    reason = (
+        f"Styrelsen beslutade i {decision_text} att {' och att '.join(decision.clauses)}".rstrip(
+            "."
+        )
+        + "."
+    )
+    message = f"låste upp dokumentet, som inte fastställdes i {decision_text}"
+    _return_to_draft(
+        session, actor, document, message, sent_back=reason if decision.clauses else ""
+    )
 
 
-def adopt(
-    session: Session, actor: Actor | None, found: YearDocument, came: DecisionRecorded
+def adopt_document(
+    session: Session, actor: Actor | None, document: YearDocument, decision: DecisionRecorded
 ) -> None:
     """Record the adoption; request signatures for an årsredovisning, or else finalize."""
-    day = came.meeting_on
-    where = domain.decided_in(came.paragraph_label, day)
-    found.adopted_on = date(day.year, day.month, day.day)
-    sentence = f"registrerade att styrelsen fastställde dokumentet i {where}"
-    advance(session, actor, found, DocumentEvent.ADOPT, sentence)
-    if found.budget_id is not None:
-        budget.adopt_with_plan(session, actor=actor, budget_id=found.budget_id, decision=came)
-    if found.kind is PaperKind.ANNUAL:
-        board = queries.awaited(session, found)
+    day = decision.meeting_on
+    decision_text = domain.format_decision_reference(decision.paragraph_label, day)
+    document.adopted_on = date(day.year, day.month, day.day)
+    message = f"registrerade att styrelsen fastställde dokumentet i {decision_text}"
+    transition(session, actor, document, DocumentEvent.ADOPT, message)
+    if document.budget_id is not None:
+        budget.adopt_with_plan(
+            session, actor=actor, budget_id=document.budget_id, decision=decision
+        )
+    if document.kind is PaperKind.ANNUAL:
+        signers = queries.list_awaited_signers(session, document)
         queue_reminder_email(
-            session, notifications.build_signature_request(session, found, board), found
+            session, notifications.build_signature_request(session, document, signers), document
         )
     else:
-        signing.make_final(session, actor, found)
+        signing.make_final(session, actor, document)

@@ -11,7 +11,7 @@ from app.funding.figures.domain.exhibits import Chapter, Table, convert_to_annex
 from app.funding.ledger.domain import Ledger
 from app.funding.ledger.queries import read_entries
 from app.reporting.annual_report.domain import PaperKind, initiatives
-from app.reporting.annual_report.domain.outline import ANNEX_WORDS, AnnexKind
+from app.reporting.annual_report.domain.outline import ANNEX_LABELS, AnnexKind
 from app.reporting.annual_report.models import YearDocument
 from app.reporting.annual_report.queries import contents
 from app.reporting.goals import queries as goal_queries
@@ -23,15 +23,18 @@ from app.reporting.indicators import queries as indicator_queries
 def build_initiative_pages(
     session: Session, document: YearDocument, computed: Statements, last_day: date
 ) -> list[initiatives.InitiativePage]:
-    running = contents.list_initiatives(session, last_day)
+    initiative_facts = contents.list_initiatives(session, last_day)
     ledger, amounts = Ledger.on(read_entries(session, [document.year]), last_day), {}
-    for facts in running:
+    for facts in initiative_facts:
         # A masked § could be read back from its amount.
         if (activity := ledger.find_initiative(facts.id)) and not facts.has_secret_papers:
             table = operations.build_initiative_amounts_table(ledger, document.year, activity)
             amounts[facts.id] = thousands.convert_table(table) if document.in_thousands else table
     return initiatives.build_pages(
-        running, computed.exhibits.get("initiatives", ()), document.initiative_reviews, amounts
+        initiative_facts,
+        computed.exhibits.get("initiatives", ()),
+        document.initiative_reviews,
+        amounts,
     )
 
 
@@ -44,7 +47,7 @@ def build_annex(
     goals: Table | None,
     pages: Sequence[initiatives.InitiativePage],
 ) -> tuple[Chapter, ...]:
-    heading, year = ANNEX_WORDS[annex], document.year
+    heading, year = ANNEX_LABELS[annex], document.year
     if annex is AnnexKind.INITIATIVES:
         return initiatives.build_annex(heading, computed.exhibits.get("initiatives", ()), pages)
     if annex is AnnexKind.VIEWS:
@@ -52,10 +55,10 @@ def build_annex(
     if annex is AnnexKind.SCORECARD:
         return (Chapter(heading, (goals, *_list_comments(session, document))),) if goals else ()
     if annex is AnnexKind.INDICATORS:
-        chapters = indicator_queries.report(session, year).build_annex()
+        chapters = indicator_queries.build_report(session, year).build_annex()
     else:
         chapters = without_repeats(
-            goal_queries.chapters(session, year, GoalDocument.ACCOUNTS),
+            goal_queries.list_public_chapters(session, year, GoalDocument.ACCOUNTS),
             has_initiatives=AnnexKind.INITIATIVES in document.annexes,
         )
     return convert_to_annex(heading, chapters) if chapters else ()
@@ -65,5 +68,5 @@ def _list_comments(session: Session, document: YearDocument) -> list[str]:
     """Return the styrkort's comments on the year, unless the socialt bokslut has them."""
     if document.kind is not PaperKind.ANNUAL or AnnexKind.SOCIAL in document.annexes:
         return []
-    chapters = goal_queries.chapters(session, document.year, GoalDocument.SCORECARD)
+    chapters = goal_queries.list_public_chapters(session, document.year, GoalDocument.SCORECARD)
     return [part for chapter in chapters for part in chapter.parts if isinstance(part, str)]

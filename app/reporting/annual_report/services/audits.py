@@ -16,10 +16,16 @@ from app.kernel.text.sensitive import SensitiveFinding
 from app.reporting.annual_report import queries
 from app.reporting.annual_report.domain import DocumentEvent, DocumentState
 from app.reporting.annual_report.models import AuditReport, YearDocument
-from app.reporting.annual_report.services import Upload, advance, check_day, note, take_in
+from app.reporting.annual_report.services import (
+    Upload,
+    record_audit,
+    register_incoming_file,
+    require_day_in_range,
+    transition,
+)
 
 
-def take_audit(
+def register_audit_report(
     session: Session,
     *,
     actor: Actor,
@@ -38,39 +44,43 @@ def take_audit(
         DomainError: ``year_document.not_signed``, ``.audit_stays``, ``.audit_came``; on
             ``auditor``, ``day`` or ``file``.
     """
-    document = queries.document(session, document_id, locked=True)
+    document = queries.get_document(session, document_id, locked=True)
     if document.signed_on is None:
         raise DomainError("year_document.not_signed")
     if not (auditor := auditor.strip()):
         raise DomainError("year_document.no_auditor", field="auditor")
     checksum = sha256(file.content).hexdigest()
-    same = next((report for report in document.audits if report.file.sha256 == checksum), None)
-    if same and (same.auditor, same.dated_on) == (auditor, day):
+    duplicate = next((report for report in document.audits if report.file.sha256 == checksum), None)
+    if duplicate and (duplicate.auditor, duplicate.dated_on) == (auditor, day):
         return
-    report = same or (_get_report(document, replaces_id) if replaces_id else None)
+    report = duplicate or (_get_report(document, replaces_id) if replaces_id else None)
     if report and document.discharges:
         raise DomainError("year_document.audit_stays")
-    if same and (same.file_id != replaces_id if replaces_id else same.auditor != auditor):
-        raise DomainError("year_document.audit_twice", field="file", auditor=same.auditor)
-    check_day(day, db.or_404(document.adopted_on))
-    what = f"Revisionsberättelse för {document.year}"
+    if duplicate and (
+        duplicate.file_id != replaces_id if replaces_id else duplicate.auditor != auditor
+    ):
+        raise DomainError("year_document.audit_twice", field="file", auditor=duplicate.auditor)
+    require_day_in_range(day, db.or_404(document.adopted_on))
+    title = f"Revisionsberättelse för {document.year}"
     stored = (
-        same.file if same else take_in(session, actor, document, file, what=what, sender=auditor)
+        duplicate.file
+        if duplicate
+        else register_incoming_file(session, actor, document, file, title=title, sender=auditor)
     )
     action, verb = ("audit_replaced", "bytte ut") if report else ("audit_added", "lämnade")
     if report is None:
         document.audits.append(report := AuditReport())
-    if not same:
+    if not duplicate:
         report.file, report.published_on = stored, None
     report.auditor, report.dated_on = auditor, day
-    _note_latest(document)
-    sentence = f"{verb} revisionsberättelsen från {auditor}"
+    _update_latest_audit(document)
+    message = f"{verb} revisionsberättelsen från {auditor}"
     if document.state is DocumentState.SIGNED:
-        advance(session, actor, document, DocumentEvent.AUDIT, sentence)
+        transition(session, actor, document, DocumentEvent.AUDIT, message)
     else:
-        note(session, actor, document, action, sentence)
+        record_audit(session, actor, document, action, message)
     record_arrival(
-        session, actor=actor, text=f"{what} har kommit från {auditor}.", path=document.path
+        session, actor=actor, text=f"{title} har kommit från {auditor}.", path=document.path
     )
 
 
@@ -81,7 +91,7 @@ def _get_report(document: YearDocument, file_id: int) -> AuditReport:
     return report
 
 
-def _note_latest(document: YearDocument) -> None:
+def _update_latest_audit(document: YearDocument) -> None:
     document.audit_id = max(report.file.id for report in document.audits)
     document.audited_on = max(report.dated_on for report in document.audits)
 
@@ -92,16 +102,16 @@ def remove_audit(session: Session, *, actor: Actor, document_id: int, file_id: i
     Raises:
         DomainError: ``year_document.audit_came``, ``.audit_stays``, ``.only_audit``.
     """
-    document = queries.document(session, document_id, locked=True)
+    document = queries.get_document(session, document_id, locked=True)
     report = _get_report(document, file_id)
     if document.discharges:
         raise DomainError("year_document.audit_stays")
     if len(document.audits) == 1:
         raise DomainError("year_document.only_audit")
     document.audits.remove(report)
-    _note_latest(document)
-    sentence = f"tog bort revisionsberättelsen från {report.auditor}"
-    note(session, actor, document, "audit_removed", sentence)
+    _update_latest_audit(document)
+    message = f"tog bort revisionsberättelsen från {report.auditor}"
+    record_audit(session, actor, document, "audit_removed", message)
 
 
 def list_findings(session: Session, report: AuditReport) -> list[SensitiveFinding]:
@@ -121,7 +131,7 @@ def publish_audit(
     Raises:
         DomainError: ``year_document.audit_came``, ``.not_published``; on ``release_reason``.
     """
-    document = queries.document(session, document_id, locked=True)
+    document = queries.get_document(session, document_id, locked=True)
     report = _get_report(document, file_id)
     if document.published_on is None:
         raise DomainError("year_document.not_published")
@@ -130,5 +140,5 @@ def publish_audit(
     if screening_queries.list_unapproved_findings(session, findings):
         raise DomainError("year_document.audit_sensitive", field="release_reason")
     report.published_on = clock.today()
-    sentence = f"publicerade revisionsberättelsen från {report.auditor}"
-    note(session, actor, document, "audit_published", sentence)
+    message = f"publicerade revisionsberättelsen från {report.auditor}"
+    record_audit(session, actor, document, "audit_published", message)

@@ -17,7 +17,12 @@ from app.reporting.annual_report import domain, queries
 from app.reporting.annual_report.domain import DocumentState, initiatives, outline
 from app.reporting.annual_report.models import YearDocument, YearPicture, YearSection
 from app.reporting.annual_report.queries import contents
-from app.reporting.annual_report.services import Upload, draft_of, locked_in, note
+from app.reporting.annual_report.services import (
+    Upload,
+    build_draft,
+    lock_document_in_state,
+    record_audit,
+)
 
 
 def add_picture(
@@ -37,12 +42,14 @@ def add_picture(
     Raises:
         DomainError: ``year_document.frozen``; on ``file`` or ``alt_text``.
     """
-    words = _clean_words(alt_text, caption)
+    texts = _clean_picture_texts(alt_text, caption)
     cleaned = files.clean_picture(file.filename, file.content, field="file")
     if section_id is None and cleaned.width < domain.MIN_COVER_WIDTH:
         raise DomainError("year_document.small_cover", field="file", width=cleaned.width)
-    document = locked_in(session, document_id, DocumentState.DRAFTING)
-    place = f"avsnittet ”{queries.section(document, section_id).heading}”" if section_id else ""
+    document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
+    section_text = (
+        f"avsnittet ”{queries.get_section(document, section_id).heading}”" if section_id else ""
+    )
     extension = cleaned.media_type.removeprefix("image/")
     stored = files.store(
         session,
@@ -66,20 +73,20 @@ def add_picture(
             file=stored,
             width=cleaned.width,
             height=cleaned.height,
-            **words,
+            **texts,
         )
     )
-    sentence = f"lade till en bild i {place}" if place else "valde omslagsbild"
-    note(session, actor, document, "picture_added", sentence)
+    message = f"lade till en bild i {section_text}" if section_text else "valde omslagsbild"
+    record_audit(session, actor, document, "picture_added", message)
 
 
-def _clean_words(alt_text: str, caption: str) -> dict[str, str]:
+def _clean_picture_texts(alt_text: str, caption: str) -> dict[str, str]:
     if not alt_text.strip():
         raise DomainError("year_document.no_alt_text", field="alt_text")
     return {"alt_text": " ".join(alt_text.split()), "caption": " ".join(caption.split())}
 
 
-def describe_picture(
+def update_picture_texts(
     session: Session,
     *,
     actor: Actor,
@@ -88,35 +95,40 @@ def describe_picture(
     alt_text: str,
     caption: str,
 ) -> None:
-    document = locked_in(session, document_id, DocumentState.DRAFTING)
-    picture, words = contents.get_picture(document, picture_id), _clean_words(alt_text, caption)
+    document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
+    picture, texts = (
+        contents.get_picture(document, picture_id),
+        _clean_picture_texts(alt_text, caption),
+    )
     replaced = [("Alternativtext", picture.alt_text), ("Bildtext", picture.caption)]
-    picture.alt_text, picture.caption = words["alt_text"], words["caption"]
-    sentence = "ändrade texten till en bild"
-    note(session, actor, document, "picture_described", sentence, replaced=replaced)
+    picture.alt_text, picture.caption = texts["alt_text"], texts["caption"]
+    message = "ändrade texten till en bild"
+    record_audit(session, actor, document, "picture_described", message, replaced=replaced)
 
 
 def move_picture_up(session: Session, *, actor: Actor, document_id: int, picture_id: int) -> None:
-    document = locked_in(session, document_id, DocumentState.DRAFTING)
+    document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
     picture = contents.get_picture(document, picture_id)
     siblings = contents.list_pictures(document, picture.section_id)
     above = siblings[max(0, siblings.index(picture) - 1)]
     above.position, picture.position = picture.position, above.position
-    note(session, actor, document, "picture_moved", "flyttade en bild")
+    record_audit(session, actor, document, "picture_moved", "flyttade en bild")
     session.flush()
     session.expire(document, ["pictures"])
 
 
 def remove_picture(session: Session, *, actor: Actor, document_id: int, picture_id: int) -> None:
-    document = locked_in(session, document_id, DocumentState.DRAFTING)
+    document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
     picture = contents.get_picture(document, picture_id)
     document.pictures.remove(picture)
-    note(session, actor, document, "picture_removed", f"tog bort bilden {picture.file.filename}")
+    record_audit(
+        session, actor, document, "picture_removed", f"tog bort bilden {picture.file.filename}"
+    )
 
 
 def list_annex_names(document: YearDocument) -> dict[str, str]:
     """Map each available annex key to its name: the chosen ones in order, then the rest."""
-    names = {str(kind): outline.ANNEX_WORDS[kind] for kind in outline.ANNEXES[document.kind]}
+    names = {str(kind): outline.ANNEX_LABELS[kind] for kind in outline.ANNEXES[document.kind]}
     names |= {row.key: row.heading for row in document.sections if outline.is_own_annex(row.key)}
     return {key: names[key] for key in (*document.annexes, *names) if key in names}
 
@@ -129,11 +141,11 @@ def choose_annexes(
     Raises:
         DomainError: ``year_document.frozen``.
     """
-    document = locked_in(session, document_id, DocumentState.DRAFTING)
+    document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
     chosen = {key: name for key, name in list_annex_names(document).items() if key in annexes}
     document.annexes = list(chosen)
     names = join_words(chosen.values()) or "inga"
-    note(session, actor, document, "annexes_chosen", f"valde bilagor: {names}")
+    record_audit(session, actor, document, "annexes_chosen", f"valde bilagor: {names}")
 
 
 def order_annexes(
@@ -144,11 +156,11 @@ def order_annexes(
     Raises:
         DomainError: ``year_document.frozen``; ``.other_order`` when these are not its annexes.
     """
-    document = locked_in(session, document_id, DocumentState.DRAFTING)
+    document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
     if sorted(order) != sorted(document.annexes):
         raise DomainError("year_document.other_order")
     document.annexes = list(order)
-    note(session, actor, document, "annexes_ordered", "ändrade bilagornas ordning")
+    record_audit(session, actor, document, "annexes_ordered", "ändrade bilagornas ordning")
 
 
 def add_annex(session: Session, *, actor: Actor, document_id: int, heading: str) -> YearSection:
@@ -157,14 +169,14 @@ def add_annex(session: Session, *, actor: Actor, document_id: int, heading: str)
     Raises:
         DomainError: ``year_document.frozen``; on ``heading`` when there is none.
     """
-    document = locked_in(session, document_id, DocumentState.DRAFTING)
+    document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
     if not heading.strip():
         raise DomainError("year_document.no_heading", field="heading")
     key = outline.next_annex_key([section.key for section in document.sections])
     annex = YearSection(position=len(document.sections), key=key, heading=heading.strip(), level=1)
     document.sections.append(annex)
     document.annexes = [*document.annexes, key]
-    note(session, actor, document, "annex_added", f"lade till bilagan ”{annex.heading}”")
+    record_audit(session, actor, document, "annex_added", f"lade till bilagan ”{annex.heading}”")
     return annex
 
 
@@ -185,24 +197,24 @@ def review_initiative(
         DomainError: ``year_document.frozen``.
         NotFound: when the initiative has no page in the document.
     """
-    document = locked_in(session, document_id, DocumentState.DRAFTING)
-    pages = draft_of(session, document).pages
+    document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
+    pages = build_draft(session, document).pages
     facts = db.or_404({page.facts.id: page.facts for page in pages}.get(initiative_id))
-    typed = {name: initiatives.normalise_text(text) for name, text in texts.items()}
+    submitted = {name: initiatives.normalise_text(text) for name, text in texts.items()}
     edits = {
         name: text
-        for name, text in typed.items()
+        for name, text in submitted.items()
         if text != RichText.from_text(facts.texts.get(name, ""))
     }
-    earlier = document.initiative_reviews.get(str(initiative_id), {}).get("edits", {})
+    previous_edits = document.initiative_reviews.get(str(initiative_id), {}).get("edits", {})
     review: dict[str, Any] = {"checksum": checksum or facts.checksum, "edits": edits}
     if blocks := {name: text.blocks for name, text in edits.items() if has_own_blocks(text)}:
         review["blocks"] = blocks
     document.initiative_reviews = {**document.initiative_reviews, str(initiative_id): review}
     replaced = [
         (initiatives.TEXT_HEADINGS[name], text)
-        for name, text in earlier.items()
+        for name, text in previous_edits.items()
         if text != edits.get(name)
     ]
-    sentence = f"granskade texten om {facts.name}"
-    note(session, actor, document, "initiative_reviewed", sentence, replaced=replaced)
+    message = f"granskade texten om {facts.name}"
+    record_audit(session, actor, document, "initiative_reviewed", message, replaced=replaced)

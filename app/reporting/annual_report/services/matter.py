@@ -11,11 +11,11 @@ from app.kernel.core.actor import Actor
 from app.reporting.annual_report import queries
 from app.reporting.annual_report.domain import DocumentState
 from app.reporting.annual_report.models import YearDocument
-from app.reporting.annual_report.services import adopting, note
+from app.reporting.annual_report.services import adopting, record_audit
 
 
 def find_document_matter(session: Session, case_id: int) -> Matter | None:
-    document = queries.of_case(session, case_id)
+    document = queries.find_document_by_case(session, case_id)
     return DocumentMatter(session, case_id, document) if document else None
 
 
@@ -76,36 +76,38 @@ class DocumentMatter(Matter):
         self.session.refresh(self.document, with_for_update={"of": YearDocument})
 
     def call_up(self, actor: Actor, meeting_id: int) -> None:
-        adopting.place(
+        adopting.place_on_agenda(
             self.session, actor=actor, document_id=self.document.id, meeting_id=meeting_id
         )
 
     def on_placed(self, actor: Actor | None, held_on: date) -> None:  # noqa: ARG002
-        adopting.stand_on(self.document, held_on)
+        adopting.set_meeting_date(self.document, held_on)
 
     def on_left(self, actor: Actor | None) -> None:
         self.document.meeting_on = None
-        note(self.session, actor, self.document, "left_agenda", "tog ärendet från dagordningen")
+        record_audit(
+            self.session, actor, self.document, "left_agenda", "tog ärendet från dagordningen"
+        )
 
     def on_adopted(
         self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
     ) -> None:
         if ruling.verdict is Verdict.REJECT:
             self.await_ruling(None)
-            adopting.send_back(self.session, actor, self.document, signed)
+            adopting.refer_back(self.session, actor, self.document, signed)
             return
         self.await_ruling(signed)
-        adopting.adopt(self.session, actor, self.document, signed)
+        adopting.adopt_document(self.session, actor, self.document, signed)
 
     def on_returned(
         self, actor: Actor | None, ruling: MatterRuling, signed: DecisionRecorded
     ) -> None:
         self.await_ruling(None)
         if ruling.verdict is Verdict.REFER_BACK:
-            adopting.send_back(self.session, actor, self.document, signed)
+            adopting.refer_back(self.session, actor, self.document, signed)
             return
-        sentence = f"tog emot {format_citation(signed)}, som bordlägger ärendet"
-        note(self.session, actor, self.document, "put_off", sentence)
+        message = f"tog emot {format_citation(signed)}, som bordlägger ärendet"
+        record_audit(self.session, actor, self.document, "put_off", message)
 
     def list_printed_rulings(self) -> list[MatterRuling]:
         """List the adoption, but only if this exact file was on the board's agenda."""
@@ -114,11 +116,11 @@ class DocumentMatter(Matter):
     def await_ruling(self, signed: DecisionRecorded | None) -> None:
         document = self.document
         document.meeting_on = None
-        adopting.forget_paragraph(document)
+        adopting.clear_paragraph(document)
         if signed is not None:
             document.record_id, document.paragraph_label = signed.record_id, signed.paragraph_label
             document.clauses = list(signed.clauses)
 
     def find_awaiting(self) -> DecisionRecorded | None:
         is_open = self.stage in {MatterStage.WAITING, MatterStage.ON_AGENDA}
-        return queries.paragraph(self.session, self.document) if is_open else None
+        return queries.find_recorded_decision(self.session, self.document) if is_open else None

@@ -27,7 +27,14 @@ from app.reporting.annual_report import notifications, queries
 from app.reporting.annual_report.domain import DocumentEvent, DocumentState
 from app.reporting.annual_report.models import Discharge, YearDocument, YearSending
 from app.reporting.annual_report.queries import secrecy
-from app.reporting.annual_report.services import Upload, advance, audits, check_day, note, take_in
+from app.reporting.annual_report.services import (
+    Upload,
+    audits,
+    record_audit,
+    register_incoming_file,
+    require_day_in_range,
+    transition,
+)
 
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
@@ -42,14 +49,14 @@ class Recipient:
     member_id: int | None = None
 
 
-def _final(session: Session, document_id: int) -> YearDocument:
-    found = queries.document(session, document_id, locked=True)
-    if found.final_id is None:
+def _lock_final_document(session: Session, document_id: int) -> YearDocument:
+    document = queries.get_document(session, document_id, locked=True)
+    if document.final_id is None:
         raise DomainError("year_document.not_final")
-    return found
+    return document
 
 
-def _clear_secret_names(
+def _approve_secret_names(
     session: Session, actor: Actor, document: YearDocument, outlet: secrecy.Outlet, reason: str
 ) -> None:
     findings = secrecy.list_findings(session, document, outlet)
@@ -58,7 +65,7 @@ def _clear_secret_names(
     screening.approve_findings(session, actor=actor, findings=findings, reason=reason)
 
 
-def send(
+def send_document(
     session: Session,
     *,
     actor: Actor,
@@ -74,51 +81,73 @@ def send(
     Raises:
         DomainError: ``year_document.not_final``, ``.no_recipient``, ``.names_secret``.
     """
-    found, chosen, today = _final(session, document_id), list(recipients), clock.today()
-    if not chosen:
+    document, all_recipients, today = (
+        _lock_final_document(session, document_id),
+        list(recipients),
+        clock.today(),
+    )
+    if not all_recipients:
         raise DomainError("year_document.no_recipient")
-    _clear_secret_names(session, actor, found, secrecy.Outlet.MAIL, release_reason)
-    same = [one for one in found.sendings if (one.sent_on, one.audit_id) == (today, found.audit_id)]
-    had = {Recipient(one.name, one.address, one.member_id) for one in same}
-    new = [one for one in dict.fromkeys(chosen) if one not in had]
-    if not new:
+    _approve_secret_names(session, actor, document, secrecy.Outlet.MAIL, release_reason)
+    sent_today = [
+        sending
+        for sending in document.sendings
+        if (sending.sent_on, sending.audit_id) == (today, document.audit_id)
+    ]
+    already_sent = {
+        Recipient(sending.name, sending.address, sending.member_id) for sending in sent_today
+    }
+    new_recipients = [
+        recipient for recipient in dict.fromkeys(all_recipients) if recipient not in already_sent
+    ]
+    if not new_recipients:
         return 0
-    files = [queries.best_file(session, found), *(report.file for report in found.audits)]
-    for one in new:
-        found.sendings.append(_mail(session, found, one, files, message))
-    what = notifications.format_title_with_audits(found, found.title)
+    files = [
+        queries.get_final_file(session, document),
+        *(report.file for report in document.audits),
+    ]
+    for recipient in new_recipients:
+        document.sendings.append(_queue_email(session, document, recipient, files, message))
+    papers_name = notifications.format_title_with_audits(document, document.title)
     register.register_record(
         session,
         actor=actor,
-        case_id=db.or_404(found.case_id),
-        content=f"{what}, skickad med e-post",
+        case_id=db.or_404(document.case_id),
+        content=f"{papers_name}, skickad med e-post",
         direction=RecordDirection.OUT,
-        counterpart="; ".join(one.name for one in new),
+        counterpart="; ".join(recipient.name for recipient in new_recipients),
         file_version_ids=[file.id for file in files],
     )
-    sentence = f"skickade {what.lower()} till {join_words(one.name for one in new)}"
-    note(session, actor, found, "sent", sentence)
-    return len(new)
+    audit_message = (
+        f"skickade {papers_name.lower()} till "
+        f"{join_words(recipient.name for recipient in new_recipients)}"
+    )
+    record_audit(session, actor, document, "sent", audit_message)
+    return len(new_recipients)
 
 
 def _name_attachments(files: list[FileVersion]) -> Iterator[str]:
     """Yield the files' names, numbering duplicates."""
-    seen: Counter[str] = Counter()
+    name_counts: Counter[str] = Counter()
     for file in files:
-        seen[file.filename] += 1
-        path, count = PurePath(file.filename), seen[file.filename]
+        name_counts[file.filename] += 1
+        path, count = PurePath(file.filename), name_counts[file.filename]
         yield file.filename if count == 1 else f"{path.stem} {count}{path.suffix}"
 
 
-def _mail(
-    session: Session, found: YearDocument, to: Recipient, files: list[FileVersion], message: str
+def _queue_email(
+    session: Session,
+    document: YearDocument,
+    recipient: Recipient,
+    files: list[FileVersion],
+    message: str,
 ) -> YearSending:
     email = notifications.render_cover_note(
         session,
-        found,
-        db.or_404(found.adopted_on),
-        member_id=to.member_id,
-        address=to.address,
+        document,
+        db.or_404(document.adopted_on),
+        member_id=recipient.member_id,
+        address=recipient.address,
         message=message,
         seal_note=sealing.explain_seal(files),
     )
@@ -126,25 +155,25 @@ def _mail(
         session,
         email,
         sender=get_association_name(session),
-        address=to.address,
-        subject_type=found.__tablename__,
-        subject_id=found.id,
+        address=recipient.address,
+        subject_type=document.__tablename__,
+        subject_id=document.id,
         attachments=[
             {"sha256": file.sha256, "filename": filename, "media_type": file.media_type}
             for file, filename in zip(files, _name_attachments(files), strict=True)
         ],
     )
     return YearSending(
-        member_id=to.member_id,
-        name=to.name,
-        address=to.address,
-        audit_id=found.audit_id,
+        member_id=recipient.member_id,
+        name=recipient.name,
+        address=recipient.address,
+        audit_id=document.audit_id,
         sent_on=clock.today(),
         message=queued,
     )
 
 
-def publish(
+def set_published(
     session: Session, *, actor: Actor, document_id: int, public: bool, release_reason: str = ""
 ) -> None:
     """Publish or unpublish a final document.
@@ -154,20 +183,20 @@ def publish(
     Raises:
         DomainError: ``year_document.not_final``, ``.names_secret``.
     """
-    found = _final(session, document_id)
+    document = _lock_final_document(session, document_id)
     if public:
-        _clear_secret_names(session, actor, found, secrecy.Outlet.WEB, release_reason)
-    if public != bool(found.published_on):
-        found.published_on = clock.today() if public else None
-        for report in found.audits:
+        _approve_secret_names(session, actor, document, secrecy.Outlet.WEB, release_reason)
+    if public != bool(document.published_on):
+        document.published_on = clock.today() if public else None
+        for report in document.audits:
             is_clear = public and not audits.list_findings(session, report)
-            report.published_on = found.published_on if is_clear else None
-        sentence = "publicerade dokumentet" if public else "tog bort dokumentet från webben"
-        note(session, actor, found, "published" if public else "unpublished", sentence)
+            report.published_on = document.published_on if is_clear else None
+        message = "publicerade dokumentet" if public else "tog bort dokumentet från webben"
+        record_audit(session, actor, document, "published" if public else "unpublished", message)
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class DischargeAnswer:
     """What a member decided, and when; without a new ``extract`` the earlier one stays."""
 
     day: date
@@ -176,33 +205,37 @@ class Answer:
     extract: Upload | None = None
 
 
-def _member(session: Session, document_id: int, member_id: int) -> tuple[YearDocument, str]:
-    found = queries.document(session, document_id, locked=True)
-    if found.audit_id is None:
+def _lock_document_and_get_member_name(
+    session: Session, document_id: int, member_id: int
+) -> tuple[YearDocument, str]:
+    document = queries.get_document(session, document_id, locked=True)
+    if document.audit_id is None:
         raise DomainError("year_document.not_audited")
-    names = {one.member_id: one.name for one in queries.discharges(session, found.year)}
-    return found, db.or_404(names.get(member_id))
+    names = {row.member_id: row.name for row in queries.list_discharge_rows(session, document.year)}
+    return document, db.or_404(names.get(member_id))
 
 
-def _answer_of(found: YearDocument, member_id: int) -> Discharge | None:
-    return next((one for one in found.discharges if one.member_id == member_id), None)
+def _find_discharge(document: YearDocument, member_id: int) -> Discharge | None:
+    return next(
+        (discharge for discharge in document.discharges if discharge.member_id == member_id), None
+    )
 
 
-def version_of(row: Discharge | queries.DischargeRow | Answer | None) -> int:
+def discharge_version(row: Discharge | queries.DischargeRow | DischargeAnswer | None) -> int:
     """Return a version number that changes with a member's recorded decision."""
     if row is None or row.granted is None:
         return 0
-    day = row.day if isinstance(row, Answer) else row.decided_on
+    day = row.day if isinstance(row, DischargeAnswer) else row.decided_on
     return editing.content_version([day, row.granted, (row.remark or "").strip()])
 
 
-def note_discharge(
+def record_discharge(
     session: Session,
     *,
     actor: Actor,
     document_id: int,
     member_id: int,
-    answer: Answer,
+    answer: DischargeAnswer,
     version: int = 0,
 ) -> None:
     """Record or correct a member's decision; close the year once all have answered (F25).
@@ -212,46 +245,50 @@ def note_discharge(
             ``file``.
         NotFound: when it was no member that year.
     """
-    found, name = _member(session, document_id, member_id)
-    check_day(answer.day, db.or_404(found.adopted_on))
+    document, member_name = _lock_document_and_get_member_name(session, document_id, member_id)
+    require_day_in_range(answer.day, db.or_404(document.adopted_on))
     if not answer.granted and not answer.remark.strip():
         raise DomainError("year_document.no_remark", field="remark")
-    row = _answer_of(found, member_id)
-    if row and version_of(row) not in {version, version_of(answer)}:
-        said = "beviljad" if row.granted else "inte beviljad"
-        raise DomainError("year_document.answer_came", said=said, day=format_day(row.decided_on))
-    replaced = [("Anmärkning", row.remark)] if row and row.remark else []
-    extract = row.extract if row else None
+    discharge = _find_discharge(document, member_id)
+    if discharge and discharge_version(discharge) not in {version, discharge_version(answer)}:
+        existing_text = "beviljad" if discharge.granted else "inte beviljad"
+        raise DomainError(
+            "year_document.answer_came", said=existing_text, day=format_day(discharge.decided_on)
+        )
+    replaced = [("Anmärkning", discharge.remark)] if discharge and discharge.remark else []
+    extract = discharge.extract if discharge else None
     file = answer.extract
     if file and not (extract and extract.sha256 == sha256(file.content).hexdigest()):
-        what = f"Beslut om ansvarsfrihet för {found.year}"
-        extract = take_in(session, actor, found, file, what=what, sender=name)
-    if row is None:
-        row = Discharge(member_id=member_id)
-        found.discharges.append(row)
-    row.decided_on, row.granted = answer.day, answer.granted
-    row.remark, row.extract = answer.remark.strip(), extract
-    did = "beviljade" if answer.granted else "inte beviljade"
-    sentence = f"registrerade att {name} {did} ansvarsfrihet den {format_day(answer.day)}"
-    note(session, actor, found, "discharge_noted", sentence, replaced=replaced)
-    _close(session, found)
+        title = f"Beslut om ansvarsfrihet för {document.year}"
+        extract = register_incoming_file(
+            session, actor, document, file, title=title, sender=member_name
+        )
+    if discharge is None:
+        discharge = Discharge(member_id=member_id)
+        document.discharges.append(discharge)
+    discharge.decided_on, discharge.granted = answer.day, answer.granted
+    discharge.remark, discharge.extract = answer.remark.strip(), extract
+    verb = "beviljade" if answer.granted else "inte beviljade"
+    message = f"registrerade att {member_name} {verb} ansvarsfrihet den {format_day(answer.day)}"
+    record_audit(session, actor, document, "discharge_noted", message, replaced=replaced)
+    _close_if_all_answered(session, document)
 
 
-def close_answered(session: Session) -> None:
+def close_fully_answered_documents(session: Session) -> None:
     """Close the årsredovisningar that only awaited a non-member's answer. Run by the worker."""
-    for one in queries.in_state(session, DocumentState.AUDITED):
-        if one.discharges and _all_in(session, one):
-            _close(session, queries.document(session, one.id, locked=True))
+    for document in queries.list_documents_in_state(session, DocumentState.AUDITED):
+        if document.discharges and _have_all_members_answered(session, document):
+            _close_if_all_answered(session, queries.get_document(session, document.id, locked=True))
 
 
-def _all_in(session: Session, found: YearDocument) -> bool:
-    return all(one.decided_on for one in queries.discharges(session, found.year))
+def _have_all_members_answered(session: Session, document: YearDocument) -> bool:
+    return all(row.decided_on for row in queries.list_discharge_rows(session, document.year))
 
 
-def _close(session: Session, found: YearDocument) -> None:
-    if _all_in(session, found) and found.state is DocumentState.AUDITED:
-        sentence = "avslutade året, eftersom alla medlemmar har svarat"
-        advance(session, None, found, DocumentEvent.CLOSE, sentence)
+def _close_if_all_answered(session: Session, document: YearDocument) -> None:
+    if _have_all_members_answered(session, document) and document.state is DocumentState.AUDITED:
+        message = "avslutade året, eftersom alla medlemmar har svarat"
+        transition(session, None, document, DocumentEvent.CLOSE, message)
 
 
 def remove_discharge(session: Session, *, actor: Actor, document_id: int, member_id: int) -> None:
@@ -260,11 +297,13 @@ def remove_discharge(session: Session, *, actor: Actor, document_id: int, member
     Raises:
         DomainError: ``year_document.not_audited``.
     """
-    found, name = _member(session, document_id, member_id)
-    row = _answer_of(found, member_id)
-    if row is None:
+    document, member_name = _lock_document_and_get_member_name(session, document_id, member_id)
+    discharge = _find_discharge(document, member_id)
+    if discharge is None:
         return
-    found.discharges.remove(row)
-    note(session, actor, found, "discharge_removed", f"tog bort beslutet från {name}")
-    if found.state is DocumentState.CLOSED:
-        advance(session, actor, found, DocumentEvent.UNCLOSE, "öppnade året igen")
+    document.discharges.remove(discharge)
+    record_audit(
+        session, actor, document, "discharge_removed", f"tog bort beslutet från {member_name}"
+    )
+    if document.state is DocumentState.CLOSED:
+        transition(session, actor, document, DocumentEvent.UNCLOSE, "öppnade året igen")

@@ -28,39 +28,49 @@ from app.reporting.annual_report.domain import (
     SignatureAnswer,
 )
 from app.reporting.annual_report.models import YearDocument, YearSignature
-from app.reporting.annual_report.services import Upload, advance, check_day, note, take_in
+from app.reporting.annual_report.services import (
+    Upload,
+    record_audit,
+    register_incoming_file,
+    require_day_in_range,
+    transition,
+)
 
-_SCANS = frozenset({"application/pdf", "image/jpeg", "image/png"})
+_SCAN_MEDIA_TYPES = frozenset({"application/pdf", "image/jpeg", "image/png"})
 
 
-def _awaited(
+def _lock_with_awaited_signers(
     session: Session, document_id: int, person_ids: Collection[int]
 ) -> tuple[YearDocument, list[Signatory]]:
     """Lock a document and return it with the given signers, who must all be awaited."""
-    found = queries.document(session, document_id, locked=True)
-    chosen = [one for one in queries.awaited(session, found) if one.person_id in person_ids]
-    if not chosen or len(chosen) != len(set(person_ids)):
+    document = queries.get_document(session, document_id, locked=True)
+    signers = [
+        signer
+        for signer in queries.list_awaited_signers(session, document)
+        if signer.person_id in person_ids
+    ]
+    if not signers or len(signers) != len(set(person_ids)):
         raise DomainError("year_document.not_awaited")
-    return found, chosen
+    return document, signers
 
 
-def _add(
-    found: YearDocument,
-    who: Signatory,
-    way: SignatureAnswer,
-    how: str,
+def _add_signature(
+    document: YearDocument,
+    signer: Signatory,
+    answer: SignatureAnswer,
+    detail: str,
     day: date,
     paper_id: int | None = None,
 ) -> None:
-    found.signatures.append(
+    document.signatures.append(
         YearSignature(
-            person_id=who.person_id,
-            name=who.name,
-            function=who.function,
-            member=who.member,
-            way=way,
-            how=how,
-            sha256=db.or_404(found.frozen).sha256,
+            person_id=signer.person_id,
+            name=signer.name,
+            function=signer.function,
+            member=signer.member,
+            way=answer,
+            how=detail,
+            sha256=db.or_404(document.frozen).sha256,
             signed_on=day,
             noted_at=clock.now(),
             paper_id=paper_id,
@@ -68,24 +78,26 @@ def _add(
     )
 
 
-def sign(
-    session: Session, /, *, actor: Actor, document_id: int, sha256: str, **strong: str
+def sign_document(
+    session: Session, /, *, actor: Actor, document_id: int, sha256: str, **credentials: str
 ) -> None:
     """Sign the adopted file after strong login, in the signer's board role (rule F22).
 
     Raises:
         DomainError: ``year_document.not_awaited``, ``.other_bytes``; what strong login refuses.
     """
-    found, (who,) = _awaited(session, document_id, [actor.person_id])
-    if sha256 != db.or_404(found.frozen).sha256:
+    document, (signer,) = _lock_with_awaited_signers(session, document_id, [actor.person_id])
+    if sha256 != db.or_404(document.frozen).sha256:
         raise DomainError("year_document.other_bytes")
-    statement = f"Jag undertecknar årsredovisningen för {found.year}"
+    statement = f"Jag undertecknar årsredovisningen för {document.year}"
     assurance = confirm_strongly(
-        session, actor=actor, bound_to=sha256, statement=statement, **strong
+        session, actor=actor, bound_to=sha256, statement=statement, **credentials
     )
-    _add(found, who, SignatureAnswer.LOGIN, assurance, clock.today())
-    note(session, actor, found, "signed", f"undertecknade som {who.function}", sha256=sha256)
-    _finish(session, actor, found)
+    _add_signature(document, signer, SignatureAnswer.LOGIN, assurance, clock.today())
+    record_audit(
+        session, actor, document, "signed", f"undertecknade som {signer.function}", sha256=sha256
+    )
+    _finalize_if_fully_signed(session, actor, document)
 
 
 def sign_on_paper(
@@ -102,22 +114,28 @@ def sign_on_paper(
     Raises:
         DomainError: ``year_document.not_awaited``; on ``day``; on ``file``.
     """
-    found, chosen = _awaited(session, document_id, person_ids)
-    check_day(day, db.or_404(found.adopted_on))
-    if validate_upload(file.filename, file.content) not in _SCANS:
+    document, signers = _lock_with_awaited_signers(session, document_id, person_ids)
+    require_day_in_range(day, db.or_404(document.adopted_on))
+    if validate_upload(file.filename, file.content) not in _SCAN_MEDIA_TYPES:
         raise DomainError("year_document.not_scan", field="file")
-    names = join_words(one.name for one in chosen)
-    what = f"Underskrifter på papper, {found.title.lower()}"
-    stored = take_in(session, actor, found, file, what=what, sender=names)
-    for who in chosen:
-        _add(found, who, SignatureAnswer.PAPER, actor.name, day, stored.id)
-    note(session, actor, found, "signed_on_paper", f"registrerade underskrift på papper av {names}")
-    notice = notifications.build_paper_signature_notice(session, found, chosen, day, actor.name)
-    queue_reminder_email(session, notice, found)
-    _finish(session, actor, found)
+    names = join_words(signatory.name for signatory in signers)
+    title = f"Underskrifter på papper, {document.title.lower()}"
+    stored = register_incoming_file(session, actor, document, file, title=title, sender=names)
+    for signer in signers:
+        _add_signature(document, signer, SignatureAnswer.PAPER, actor.name, day, stored.id)
+    record_audit(
+        session,
+        actor,
+        document,
+        "signed_on_paper",
+        f"registrerade underskrift på papper av {names}",
+    )
+    notice = notifications.build_paper_signature_notice(session, document, signers, day, actor.name)
+    queue_reminder_email(session, notice, document)
+    _finalize_if_fully_signed(session, actor, document)
 
 
-def excuse(
+def excuse_signer(
     session: Session, *, actor: Actor, document_id: int, person_id: int, reason: str
 ) -> None:
     """Record that a regular does not sign; the reason is printed in place of the signature.
@@ -125,102 +143,130 @@ def excuse(
     Raises:
         DomainError: ``year_document.not_awaited``, ``.nobody_signs``; on ``reason``.
     """
-    found, (who,) = _awaited(session, document_id, [person_id])
+    document, (signer,) = _lock_with_awaited_signers(session, document_id, [person_id])
     if not reason.strip():
         raise DomainError("year_document.no_reason", field="reason")
-    _add(found, who, SignatureAnswer.EXCUSED, reason.strip(), clock.today())
-    if not _days(found) and not queries.awaited(session, found):
+    _add_signature(document, signer, SignatureAnswer.EXCUSED, reason.strip(), clock.today())
+    if not _list_signing_dates(document) and not queries.list_awaited_signers(session, document):
         raise DomainError("year_document.nobody_signs")
-    sentence = f"registrerade att {who.name} inte undertecknar: {reason.strip()}"
-    note(session, actor, found, "excused", sentence)
-    _finish(session, actor, found)
+    message = f"registrerade att {signer.name} inte undertecknar: {reason.strip()}"
+    record_audit(session, actor, document, "excused", message)
+    _finalize_if_fully_signed(session, actor, document)
 
 
-def take_back(session: Session, *, actor: Actor, document_id: int, signature_id: int) -> None:
+def remove_recorded_signature(
+    session: Session, *, actor: Actor, document_id: int, signature_id: int
+) -> None:
     """Remove a paper signature or an excuse, as long as signing is not complete.
 
     Raises:
         DomainError: ``year_document.signature_stays``.
     """
-    found = queries.document(session, document_id, locked=True)
-    noted = db.or_404(next((one for one in found.signatures if one.id == signature_id), None))
-    if noted.way is SignatureAnswer.LOGIN or found.state is not DocumentState.ADOPTED:
+    document = queries.get_document(session, document_id, locked=True)
+    signature = db.or_404(
+        next((candidate for candidate in document.signatures if candidate.id == signature_id), None)
+    )
+    if signature.way is SignatureAnswer.LOGIN or document.state is not DocumentState.ADOPTED:
         raise DomainError("year_document.signature_stays")
-    session.delete(noted)
-    note(session, actor, found, "taken_back", f"ångrade registreringen om {noted.name}")
-    session.expire(found, ["signatures"])
+    session.delete(signature)
+    record_audit(
+        session, actor, document, "taken_back", f"ångrade registreringen om {signature.name}"
+    )
+    session.expire(document, ["signatures"])
 
 
-def _days(found: YearDocument) -> list[date]:
-    return [one.signed_on for one in found.signatures if one.way is not SignatureAnswer.EXCUSED]
+def _list_signing_dates(document: YearDocument) -> list[date]:
+    return [
+        signature.signed_on
+        for signature in document.signatures
+        if signature.way is not SignatureAnswer.EXCUSED
+    ]
 
 
-def _finish(session: Session, actor: Actor | None, found: YearDocument) -> None:
+def _finalize_if_fully_signed(
+    session: Session, actor: Actor | None, document: YearDocument
+) -> None:
     """Finalize the årsredovisning if no signer is awaited, and mark the duty done (rule F20)."""
-    if not _days(found) or queries.awaited(session, found):
+    if not _list_signing_dates(document) or queries.list_awaited_signers(session, document):
         return
-    found.signed_on = max(_days(found))
-    make_final(session, actor, found)
-    advance(session, None, found, DocumentEvent.SIGN, "gjorde den undertecknade årsredovisningen")
+    document.signed_on = max(_list_signing_dates(document))
+    make_final(session, actor, document)
+    transition(
+        session, None, document, DocumentEvent.SIGN, "gjorde den undertecknade årsredovisningen"
+    )
     mark_duty(
         session,
         actor=None,
-        year=found.year + 1,
+        year=document.year + 1,
         kind=DutyKind.ANNUAL_REPORT,
-        done_on=found.signed_on,
-        reference=domain.decided_in(found.paragraph_label, db.or_404(found.adopted_on)),
+        done_on=document.signed_on,
+        reference=domain.format_decision_reference(
+            document.paragraph_label, db.or_404(document.adopted_on)
+        ),
     )
-    record_arrival(session, actor=actor, text=f"{found.title} är undertecknad.", path=found.path)
+    record_arrival(
+        session, actor=actor, text=f"{document.title} är undertecknad.", path=document.path
+    )
 
 
 def finish_after_ended_terms(session: Session) -> None:
     """Finalize documents that only awaited signers whose terms ended (rule F22, worker)."""
-    for one in queries.in_state(session, DocumentState.ADOPTED):
-        if _days(one) and not queries.awaited(session, one):
-            found = queries.document(session, one.id, locked=True)
-            if found.state is DocumentState.ADOPTED:
-                _finish(session, None, found)
+    for candidate in queries.list_documents_in_state(session, DocumentState.ADOPTED):
+        if _list_signing_dates(candidate) and not queries.list_awaited_signers(session, candidate):
+            document = queries.get_document(session, candidate.id, locked=True)
+            if document.state is DocumentState.ADOPTED:
+                _finalize_if_fully_signed(session, None, document)
 
 
-def make_final(session: Session, actor: Actor | None, found: YearDocument) -> None:
+def make_final(session: Session, actor: Actor | None, document: YearDocument) -> None:
     """Render the final file with decision and signatures, register it, and request its seal."""
-    frozen = db.or_404(found.frozen)
-    adopted_on = db.or_404(found.adopted_on)
-    paper = documents.final(found, queries.frozen_paper(found), adopted_on, frozen.sha256)
-    found.final = store_as_word(session, paper, actor=actor, filename=frozen.filename, after=frozen)
+    frozen = db.or_404(document.frozen)
+    adopted_on = db.or_404(document.adopted_on)
+    paper = documents.build_final_paper(
+        document, queries.load_frozen_paper(document), adopted_on, frozen.sha256
+    )
+    document.final = store_as_word(
+        session, paper, actor=actor, filename=frozen.filename, after=frozen
+    )
     register.register_record(
         session,
         actor=actor,
-        case_id=db.or_404(found.case_id),
-        content=f"{found.title}, {'underskriven' if found.signatures else 'fastställd'}",
+        case_id=db.or_404(document.case_id),
+        content=f"{document.title}, {'underskriven' if document.signatures else 'fastställd'}",
         is_public=True,
-        file_version_ids=[found.final.id],
+        file_version_ids=[document.final.id],
     )
-    sealing.request_pdf(session, source=found.final, sealed=True)
+    sealing.request_pdf(session, source=document.final, sealed=True)
 
 
-def verify(session: Session) -> list[Verification]:
+def verify_signatures(session: Session) -> list[Verification]:
     """Check that each adopted document's file is intact and its signatures are as printed."""
-    every = queries.adopted(session)
+    adopted_documents = queries.list_adopted_documents(session)
     findings = tuple(
-        Finding(f"year_document {one.id}", f"{one.title} {what}.")
-        for one in every
-        for what in _faults(one)
+        Finding(f"year_document {document.id}", f"{document.title} {problem}.")
+        for document in adopted_documents
+        for problem in _list_integrity_problems(document)
     )
-    return [Verification(f"{len(every)} årsredovisningar och andra fastställda dokument", findings)]
+    return [
+        Verification(
+            f"{len(adopted_documents)} årsredovisningar och andra fastställda dokument", findings
+        )
+    ]
 
 
-def _faults(found: YearDocument) -> Iterator[str]:
-    frozen = db.or_404(found.frozen)
+def _list_integrity_problems(document: YearDocument) -> Iterator[str]:
+    frozen = db.or_404(document.frozen)
     if describe_file_damage(frozen.sha256) or any(
-        one.sha256 != frozen.sha256 for one in found.signatures
+        signature.sha256 != frozen.sha256 for signature in document.signatures
     ):
         yield "har inte den fil som fastställdes"
-    if found.final is not None:
-        paper = queries.frozen_paper(found)
-        now = documents.final(found, paper, db.or_404(found.adopted_on), frozen.sha256).signers
-        printed = db.or_404(found.final.data)["underskrifter"]
-        if [(one.name, one.signed) for one in now] != [
-            (one["namn"], one["undertecknat"]) for one in printed
+    if document.final is not None:
+        paper = queries.load_frozen_paper(document)
+        expected_signers = documents.build_final_paper(
+            document, paper, db.or_404(document.adopted_on), frozen.sha256
+        ).signers
+        printed = db.or_404(document.final.data)["underskrifter"]
+        if [(signer.name, signer.signed) for signer in expected_signers] != [
+            (printed_signer["namn"], printed_signer["undertecknat"]) for printed_signer in printed
         ]:
             yield "har andra underskrifter än de som står i den färdiga filen"

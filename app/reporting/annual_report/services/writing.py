@@ -19,13 +19,13 @@ from app.meetings.calendar.services import unmark_duty
 from app.reporting.annual_report import domain, notifications, queries
 from app.reporting.annual_report.domain import DocumentState, PaperKind, outline
 from app.reporting.annual_report.models import YearDocument, YearPicture, YearSection
-from app.reporting.annual_report.services import draft_of, locked_in, note
+from app.reporting.annual_report.services import build_draft, lock_document_in_state, record_audit
 
 _LABELS = {"heading": "Rubrik", "text": "Text"}
-_SAME_SITTING = timedelta(minutes=15)
+_EDIT_SESSION_WINDOW = timedelta(minutes=15)
 
 
-def begin(session: Session, *, actor: Actor, kind: PaperKind, year: int) -> YearDocument:
+def create_document(session: Session, *, actor: Actor, kind: PaperKind, year: int) -> YearDocument:
     """Create a document from the previous one of its kind, or the standard outline.
 
     An existing document is returned as it is.
@@ -33,35 +33,39 @@ def begin(session: Session, *, actor: Actor, kind: PaperKind, year: int) -> Year
     Raises:
         DomainError: ``year_document.too_early``.
     """
-    if found := queries.find(session, kind, year):
-        return found
-    if year > domain.last_year_to_begin(kind, clock.today()):
-        raise DomainError("year_document.too_early", title=domain.title(kind, year).lower())
-    earlier = queries.before(session, kind, year)
-    made = YearDocument(
+    if existing := queries.find_document(session, kind, year):
+        return existing
+    if year > domain.latest_allowed_year(kind, clock.today()):
+        raise DomainError("year_document.too_early", title=domain.format_title(kind, year).lower())
+    previous = queries.find_previous_document(session, kind, year)
+    document = YearDocument(
         kind=kind,
         year=year,
-        annexes=list(earlier.annexes if earlier else outline.ANNEXES[kind][:1]),
-        in_thousands=bool(earlier and earlier.in_thousands),
+        annexes=list(previous.annexes if previous else outline.ANNEXES[kind][:1]),
+        in_thousands=bool(previous and previous.in_thousands),
         explanations={},
         clauses=[],
-        sections=_carried_over(earlier, year) if earlier else _sections(outline.OUTLINES[kind]),
+        sections=_copy_sections_with_text(previous, year)
+        if previous
+        else _copy_section_headings(outline.OUTLINES[kind]),
     )
     try:
         with session.begin_nested():
-            session.add(made)
+            session.add(document)
     except IntegrityError:  # two people at the same moment
-        return begin(session, actor=actor, kind=kind, year=year)
-    _keep_period(session, made)
-    start = f", med texten från {earlier.year}" if earlier else ""
-    note(session, actor, made, "begun", f"började på {made.title.lower()}{start}")
-    return made
+        return create_document(session, actor=actor, kind=kind, year=year)
+    _pin_period(session, document)
+    source_note = f", med texten från {previous.year}" if previous else ""
+    record_audit(
+        session, actor, document, "begun", f"började på {document.title.lower()}{source_note}"
+    )
+    return document
 
 
-def _keep_period(session: Session, found: YearDocument) -> None:
+def _pin_period(session: Session, document: YearDocument) -> None:
     """Pin a delårsrapport to the latest books, so that newer ones do not change its figures."""
-    if found.kind is PaperKind.INTERIM and found.until is None:
-        found.until = max(list_part_year_end_dates(session, found.year), default=None)
+    if document.kind is PaperKind.INTERIM and document.until is None:
+        document.until = max(list_part_year_end_dates(session, document.year), default=None)
 
 
 def choose_period(session: Session, *, actor: Actor, document_id: int, until: str) -> None:
@@ -71,10 +75,18 @@ def choose_period(session: Session, *, actor: Actor, document_id: int, until: st
         DomainError: ``year_document.frozen``.
         NotFound: when there are no such books.
     """
-    found = locked_in(session, document_id, DocumentState.DRAFTING)
-    days = list_part_year_end_dates(session, found.year) if found.kind is PaperKind.INTERIM else []
-    found.until = day = db.or_404({str(one): one for one in days}.get(until))
-    note(session, actor, found, "period_chosen", f"valde perioden till den {format_day(day)}")
+    document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
+    period_ends = (
+        list_part_year_end_dates(session, document.year)
+        if document.kind is PaperKind.INTERIM
+        else []
+    )
+    document.until = day = db.or_404(
+        {str(end_date): end_date for end_date in period_ends}.get(until)
+    )
+    record_audit(
+        session, actor, document, "period_chosen", f"valde perioden till den {format_day(day)}"
+    )
 
 
 def choose_unit(session: Session, *, actor: Actor, document_id: int, in_thousands: bool) -> None:
@@ -83,46 +95,50 @@ def choose_unit(session: Session, *, actor: Actor, document_id: int, in_thousand
     Raises:
         DomainError: ``year_document.frozen``.
     """
-    document = locked_in(session, document_id, DocumentState.DRAFTING)
+    document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
     document.in_thousands = in_thousands
     unit = "tkr" if in_thousands else "kronor"
-    note(session, actor, document, "unit_chosen", f"valde belopp i {unit}")
+    record_audit(session, actor, document, "unit_chosen", f"valde belopp i {unit}")
 
 
-def _sections(rows: Iterable[outline.Usual | YearSection]) -> list[YearSection]:
+def _copy_section_headings(
+    sources: Iterable[outline.SectionTemplate | YearSection],
+) -> list[YearSection]:
     """Create empty sections with the keys and headings of templates or other sections."""
     return [
-        YearSection(position=at, key=one.key, heading=one.heading, level=one.level)
-        for at, one in enumerate(rows)
+        YearSection(position=position, key=source.key, heading=source.heading, level=source.level)
+        for position, source in enumerate(sources)
     ]
 
 
-def _carried_over(earlier: YearDocument, year: int) -> list[YearSection]:
+def _copy_sections_with_text(source_document: YearDocument, year: int) -> list[YearSection]:
     """Copy a document's sections with their texts, marking texts from another year."""
-    made = _sections(earlier.sections)
-    for new, old in zip(made, earlier.sections, strict=True):
-        new.text = old.text
-        if old.text and earlier.year != year:
-            new.from_year = old.from_year or earlier.year
-    return made
+    copies = _copy_section_headings(source_document.sections)
+    for copy, original in zip(copies, source_document.sections, strict=True):
+        copy.text = original.text
+        if original.text and source_document.year != year:
+            copy.from_year = original.from_year or source_document.year
+    return copies
 
 
-def discard(session: Session, *, actor: Actor, document_id: int) -> None:
+def discard_draft(session: Session, *, actor: Actor, document_id: int) -> None:
     """Remove a draft that has never been frozen.
 
     Raises:
         DomainError: ``year_document.frozen``, ``.has_case``.
     """
-    found = locked_in(session, document_id, DocumentState.DRAFTING)
-    if found.case_id is not None or found.replaces:
+    document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
+    if document.case_id is not None or document.replaces:
         raise DomainError("year_document.has_case")
-    for one in found.sections:
-        _note_gone(session, actor, one)
-    note(session, actor, found, "discarded", f"tog bort utkastet {found.title}", gone=True)
-    session.delete(found)
+    for section in document.sections:
+        _record_section_removal(session, actor, section)
+    record_audit(
+        session, actor, document, "discarded", f"tog bort utkastet {document.title}", gone=True
+    )
+    session.delete(document)
 
 
-def write(
+def save_section(
     session: Session,
     *,
     actor: Actor,
@@ -139,39 +155,41 @@ def write(
         DomainError: ``year_document.frozen``; on ``heading`` when there is none.
         EditConflict: with both texts, when somebody else saved first.
     """
-    found = locked_in(session, document_id, DocumentState.DRAFTING)
-    section = queries.section(found, section_id)
-    _keep_period(session, found)
+    document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
+    section = queries.get_section(document, section_id)
+    _pin_period(session, document)
     session.refresh(section)
-    values = {"heading": _heading(heading), "text": text.strip()}
-    earlier = editing.save(session, section, values, version=version, labels=_LABELS)
-    if earlier is None and not (read_through and section.from_year):
+    values = {"heading": _clean_heading(heading), "text": text.strip()}
+    changes = editing.save(session, section, values, version=version, labels=_LABELS)
+    if changes is None and not (read_through and section.from_year):
         return section
     section.from_year = None
-    if earlier is None:
-        note(session, actor, section, "confirmed", "angav att texten stämmer också i år")
-    elif not _goes_on(session, actor, section) or _loses_much(earlier["before"], section.text):
-        sentence = f"skrev i avsnittet ”{section.heading}”"
-        note(session, actor, section, "written", sentence, replaced=earlier["replaced"])
+    if changes is None:
+        record_audit(session, actor, section, "confirmed", "angav att texten stämmer också i år")
+    elif not _is_same_edit_session(session, actor, section) or _removes_over_half(
+        changes["before"], section.text
+    ):
+        message = f"skrev i avsnittet ”{section.heading}”"
+        record_audit(session, actor, section, "written", message, replaced=changes["replaced"])
     session.flush()
     return section
 
 
-def _goes_on(session: Session, actor: Actor, section: YearSection) -> bool:
+def _is_same_edit_session(session: Session, actor: Actor, section: YearSection) -> bool:
     """Return whether this editing session is already logged; a text autosaves often."""
     return any(
-        one.user_id == actor.user_id
-        and one.action == "year_document.written"
-        and clock.now() - one.at < _SAME_SITTING
-        for one in audit_log.list_entries(session, section, limit=1)
+        entry.user_id == actor.user_id
+        and entry.action == "year_document.written"
+        and clock.now() - entry.at < _EDIT_SESSION_WINDOW
+        for entry in audit_log.list_entries(session, section, limit=1)
     )
 
 
-def _loses_much(before: dict[str, str], text: str) -> bool:
+def _removes_over_half(before: dict[str, str], text: str) -> bool:
     return len(before.get("text", "")) > 2 * len(text)
 
 
-def _heading(heading: str) -> str:
+def _clean_heading(heading: str) -> str:
     if not heading.strip():
         raise DomainError("year_document.no_heading", field="heading")
     return heading.strip()
@@ -185,14 +203,16 @@ def add_section(
     Raises:
         DomainError: ``year_document.frozen``; on ``heading`` when there is none.
     """
-    found = locked_in(session, document_id, DocumentState.DRAFTING)
-    order = [one.id for one in found.sections]
-    at = order.index(queries.section(found, after_id).id) + 1
-    made = YearSection(position=at, heading=_heading(heading), level=level)
-    found.sections.append(made)
-    note(session, actor, found, "section_added", f"lade till avsnittet ”{made.heading}”")
-    _put_in_order(session, found, [*order[:at], made.id, *order[at:]])
-    return made
+    document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
+    order = [existing.id for existing in document.sections]
+    position = order.index(queries.get_section(document, after_id).id) + 1
+    section = YearSection(position=position, heading=_clean_heading(heading), level=level)
+    document.sections.append(section)
+    record_audit(
+        session, actor, document, "section_added", f"lade till avsnittet ”{section.heading}”"
+    )
+    _set_positions(session, document, [*order[:position], section.id, *order[position:]])
+    return section
 
 
 def order_sections(
@@ -203,19 +223,19 @@ def order_sections(
     Raises:
         DomainError: ``year_document.frozen``; ``.other_order`` when these are not its sections.
     """
-    found = locked_in(session, document_id, DocumentState.DRAFTING)
-    if sorted(order) != sorted(section.id for section in found.body_sections):
+    document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
+    if sorted(order) != sorted(section.id for section in document.body_sections):
         raise DomainError("year_document.other_order")
-    annex_ids = [section.id for section in found.sections if section.id not in order]
-    _put_in_order(session, found, [*order, *annex_ids])
-    note(session, actor, found, "ordered", "ändrade avsnittens ordning")
+    annex_ids = [section.id for section in document.sections if section.id not in order]
+    _set_positions(session, document, [*order, *annex_ids])
+    record_audit(session, actor, document, "ordered", "ändrade avsnittens ordning")
 
 
-def _put_in_order(session: Session, found: YearDocument, order: Sequence[int]) -> None:
+def _set_positions(session: Session, document: YearDocument, order: Sequence[int]) -> None:
     # Bypass the version column, so that someone editing a moved section gets no conflict.
     for position, section_id in enumerate(order):
         session.execute(update(YearSection).filter_by(id=section_id).values(position=position))
-    session.expire(found, ["sections"])
+    session.expire(document, ["sections"])
 
 
 def remove_section(session: Session, *, actor: Actor, document_id: int, section_id: int) -> None:
@@ -224,41 +244,49 @@ def remove_section(session: Session, *, actor: Actor, document_id: int, section_
     Raises:
         DomainError: ``year_document.frozen``, ``.usual_section``.
     """
-    found = locked_in(session, document_id, DocumentState.DRAFTING)
-    section = queries.section(found, section_id)
+    document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
+    section = queries.get_section(document, section_id)
     if section.key and not outline.is_own_annex(section.key):
         raise DomainError("year_document.usual_section")
-    sentence = _note_gone(session, actor, section)
-    note(session, actor, found, "section_removed", sentence, replaced=[("Text", section.text)])
-    found.annexes = [key for key in found.annexes if key != section.key]
-    found.pictures = [picture for picture in found.pictures if picture.section_id != section.id]
-    found.sections.remove(section)
+    message = _record_section_removal(session, actor, section)
+    record_audit(
+        session, actor, document, "section_removed", message, replaced=[("Text", section.text)]
+    )
+    document.annexes = [key for key in document.annexes if key != section.key]
+    document.pictures = [
+        picture for picture in document.pictures if picture.section_id != section.id
+    ]
+    document.sections.remove(section)
 
 
-def _note_gone(session: Session, actor: Actor, section: YearSection) -> str:
-    sentence = f"tog bort avsnittet ”{section.heading}”"
-    note(session, actor, section, "removed", sentence, gone=True)
-    return sentence
+def _record_section_removal(session: Session, actor: Actor, section: YearSection) -> str:
+    message = f"tog bort avsnittet ”{section.heading}”"
+    record_audit(session, actor, section, "removed", message, gone=True)
+    return message
 
 
-def explain(session: Session, *, actor: Actor, document_id: int, key: str, text: str) -> None:
+def explain_check(session: Session, *, actor: Actor, document_id: int, key: str, text: str) -> None:
     """Save the printed explanation of a failed check; empty text removes it (rule ADD).
 
     Raises:
         DomainError: ``year_document.frozen``; ``.check_gone`` when the cells differ no more, or by
             another amount.
     """
-    found = locked_in(session, document_id, DocumentState.DRAFTING)
-    failed = {one.key: one for one in draft_of(session, found, annexes=False).checks}
-    if key not in failed:
+    document = lock_document_in_state(session, document_id, DocumentState.DRAFTING)
+    failed_checks = {
+        check.key: check for check in build_draft(session, document, annexes=False).checks
+    }
+    if key not in failed_checks:
         raise DomainError("year_document.check_gone")
-    before = found.explanations.get(key, "")
-    every = {**found.explanations, key: text.strip()}
-    found.explanations = {one: said for one, said in every.items() if said}
-    did = "förklarade" if text.strip() else "tog bort förklaringen till"
-    replaced = [("Förklaring", before)] if before else []
-    sentence = f"{did} avvikelsen: {failed[key].text}"
-    note(session, actor, found, "explained", sentence, replaced=replaced)
+    previous = document.explanations.get(key, "")
+    explanations = {**document.explanations, key: text.strip()}
+    document.explanations = {
+        check_key: explanation for check_key, explanation in explanations.items() if explanation
+    }
+    verb = "förklarade" if text.strip() else "tog bort förklaringen till"
+    replaced = [("Förklaring", previous)] if previous else []
+    message = f"{verb} avvikelsen: {failed_checks[key].text}"
+    record_audit(session, actor, document, "explained", message, replaced=replaced)
 
 
 def begin_correction(
@@ -269,43 +297,51 @@ def begin_correction(
     Raises:
         DomainError: ``year_document.not_adopted``, ``.answered``; on ``reason``.
     """
-    old = queries.document(session, document_id, locked=True)
-    if old.adopted_on is None:
+    original = queries.get_document(session, document_id, locked=True)
+    if original.adopted_on is None:
         raise DomainError("year_document.not_adopted")
-    if old.discharges:
+    if original.discharges:
         raise DomainError("year_document.answered")
     if not reason.strip():
         raise DomainError("year_document.no_cause", field="reason")
-    old.replaced_on, old.published_on = clock.today(), None
-    note(session, actor, old, "replaced", f"började rätta dokumentet: {reason.strip()}")
+    original.replaced_on, original.published_on = clock.today(), None
+    record_audit(
+        session, actor, original, "replaced", f"började rätta dokumentet: {reason.strip()}"
+    )
     session.flush()
-    made = YearDocument(
-        kind=old.kind,
-        year=old.year,
-        until=old.until,
-        in_thousands=old.in_thousands,
-        annexes=list(old.annexes),
-        explanations=dict(old.explanations),
-        initiative_reviews=dict(old.initiative_reviews),
+    correction = YearDocument(
+        kind=original.kind,
+        year=original.year,
+        until=original.until,
+        in_thousands=original.in_thousands,
+        annexes=list(original.annexes),
+        explanations=dict(original.explanations),
+        initiative_reviews=dict(original.initiative_reviews),
         clauses=[],
-        replaces=domain.decided_in(old.paragraph_label, old.adopted_on),
-        sections=_carried_over(old, old.year),
+        replaces=domain.format_decision_reference(original.paragraph_label, original.adopted_on),
+        sections=_copy_sections_with_text(original, original.year),
     )
-    made.pictures = _copy_pictures(old, made)
-    session.add(made)
-    sentence = f"började på en rättad version av den från {made.replaces}: {reason.strip()}"
-    note(session, actor, made, "begun", sentence, reason=reason.strip())
+    correction.pictures = _copy_pictures(original, correction)
+    session.add(correction)
+    message = f"började på en rättad version av den från {correction.replaces}: {reason.strip()}"
+    record_audit(session, actor, correction, "begun", message, reason=reason.strip())
     queue_reminder_email(
-        session, notifications.build_correction_notice(old, queries.withdrawn(session, made)), old
+        session,
+        notifications.build_correction_notice(
+            original, queries.describe_correction(session, correction)
+        ),
+        original,
     )
-    if old.kind is PaperKind.ANNUAL and old.signed_on:
-        unmark_duty(session, actor=actor, year=old.year + 1, kind=DutyKind.ANNUAL_REPORT)
-    return made
+    if original.kind is PaperKind.ANNUAL and original.signed_on:
+        unmark_duty(session, actor=actor, year=original.year + 1, kind=DutyKind.ANNUAL_REPORT)
+    return correction
 
 
-def _copy_pictures(old: YearDocument, new: YearDocument) -> list[YearPicture]:
+def _copy_pictures(original: YearDocument, correction: YearDocument) -> list[YearPicture]:
     """Copy the pictures to a correction. They belong to their year, so next year gets none."""
-    sections = dict(zip((section.id for section in old.sections), new.sections, strict=True))
+    sections = dict(
+        zip((section.id for section in original.sections), correction.sections, strict=True)
+    )
     return [
         YearPicture(
             section=sections[picture.section_id] if picture.section_id else None,
@@ -316,5 +352,5 @@ def _copy_pictures(old: YearDocument, new: YearDocument) -> list[YearPicture]:
             alt_text=picture.alt_text,
             caption=picture.caption,
         )
-        for picture in old.pictures
+        for picture in original.pictures
     ]

@@ -19,10 +19,10 @@ class GoalDocument(StrEnum):
     ACCOUNTS = "socialt-bokslut"
 
 
-DOCUMENT_WORDS = {GoalDocument.SCORECARD: "Styrkort", GoalDocument.ACCOUNTS: "Socialt bokslut"}
+DOCUMENT_LABELS = {GoalDocument.SCORECARD: "Styrkort", GoalDocument.ACCOUNTS: "Socialt bokslut"}
 
 # What a first year can begin with.
-USUAL_AREAS = {
+DEFAULT_AREAS = {
     "styrkort": ("Individen i centrum", "Arbetsprocesser", "Utveckling", "Ekonomi"),
     "bokslut": (
         "Samhälls- och medlemsnytta",
@@ -94,14 +94,14 @@ _SHARES = (
 )
 
 
-def check_texts(**texts: str) -> None:
+def require_valid_texts(**texts: str) -> None:
     """Reject a personnummer, or a percentage that contradicts its numbers (rule SHARE)."""
     for field, text in texts.items():
         if numbers := sensitive.truncated_personal_numbers(text):
             raise DomainError("social.personal_number", field=field, number=numbers[0])
-        for found in (one for pattern in _SHARES for one in pattern.finditer(text)):
-            right = compute_percent(int(found["part"]), int(found["whole"]))
-            if right != int(found["said"]):
+        for match in (share_match for pattern in _SHARES for share_match in pattern.finditer(text)):
+            correct_percent = compute_percent(int(match["part"]), int(match["whole"]))
+            if correct_percent != int(match["said"]):
                 raise DomainError(
-                    "social.other_share", field=field, right=right, **found.groupdict()
+                    "social.other_share", field=field, right=correct_percent, **match.groupdict()
                 )

@@ -10,7 +10,7 @@ from app.funding.figures.domain.prose import ProseField
 from app.kernel.text.swedish import pluralize
 from app.reporting.goals.domain import gender
 from app.reporting.goals.domain.examples import PARTS
-from app.reporting.goals.domain.goals import ASKED, NOTHING, Area, goals_in
+from app.reporting.goals.domain.goals import NO_READING, SURVEY_PREFIX, Area, flatten_goals
 from app.reporting.goals.domain.participants import Participants
 
 _PARTICIPANTS, _RESULTS = "Deltagarna i siffror", "Mål och resultat"
@@ -21,102 +21,128 @@ _EQUIVALENTS = (
 )
 
 
-def light(goal: JudgedGoal) -> Cell:
+def verdict_cell(goal: JudgedGoal) -> Cell:
     """Build the cell for a goal's verdict, always with both a word and a mark."""
     if goal.verdict in {GoalVerdict.REACHED, GoalVerdict.MISSED}:
         return Cell(VERDICT_WORDS[goal.verdict], mark=VERDICT_MARKS[goal.verdict])
     return Cell("Inte bedömt", mark="coming")
 
 
-def summary(goals: Sequence[JudgedGoal]) -> str:
+def summarize_goals(goals: Sequence[JudgedGoal]) -> str:
     """Summarize how many goals are reached, such as "3 av 5 mål är uppnådda."."""
-    reached = sum(one.verdict is GoalVerdict.REACHED for one in goals)
-    left = sum(one.verdict is GoalVerdict.OPEN for one in goals)
-    if left == len(goals):
+    reached = sum(goal.verdict is GoalVerdict.REACHED for goal in goals)
+    unjudged = sum(goal.verdict is GoalVerdict.OPEN for goal in goals)
+    if unjudged == len(goals):
         return "Inget mål är bedömt."
     if len(goals) == 1:
         return "Målet är uppnått." if reached else "Målet är inte uppnått."
-    said = f"{reached} av {len(goals)} mål är {'uppnått' if reached == 1 else 'uppnådda'}."
-    rest = pluralize(left, "Ett mål är inte bedömt.", "mål är inte bedömda.")
-    return f"{said} {rest}" if left else said
+    reached_text = f"{reached} av {len(goals)} mål är {'uppnått' if reached == 1 else 'uppnådda'}."
+    unjudged_text = pluralize(unjudged, "Ett mål är inte bedömt.", "mål är inte bedömda.")
+    return f"{reached_text} {unjudged_text}" if unjudged else reached_text
 
 
-def _row(key: str, goal: JudgedGoal) -> Row:
-    return Row(key, goal.text, (Cell(goal.target), Cell(goal.result), light(goal)))
+def _build_result_row(key: str, goal: JudgedGoal) -> Row:
+    return Row(key, goal.text, (Cell(goal.target), Cell(goal.result), verdict_cell(goal)))
 
 
-def _planned(key: str, goal: JudgedGoal) -> Row:
+def _build_planned_row(key: str, goal: JudgedGoal) -> Row:
     return Row(
         key, goal.text, (Cell(goal.indicator or "Förbundets egen uppföljning"), Cell(goal.target))
     )
 
 
-def goals_table(areas: Sequence[Area], year: int, *, results: bool) -> Table:
+def build_goals_table(areas: Sequence[Area], year: int, *, results: bool) -> Table:
     """Build the table of all goals by area, with their results or as planned."""
     rows: list[Row] = []
-    for n, area in enumerate((one for one in areas if one.goals), 1):
-        rows.append(Row(str(n), area.name, weight=RowWeight.HEADING))
-        made = _row if results else _planned
-        rows += [made(f"{n}.{m}", goal) for m, goal in enumerate(area.goals, 1)]
+    for area_number, area in enumerate((candidate for candidate in areas if candidate.goals), 1):
+        rows.append(Row(str(area_number), area.name, weight=RowWeight.HEADING))
+        build_row = _build_result_row if results else _build_planned_row
+        rows += [
+            build_row(f"{area_number}.{goal_number}", goal)
+            for goal_number, goal in enumerate(area.goals, 1)
+        ]
     columns = ("Målvärde", "Resultat", "Status") if results else ("Mäts med", "Målvärde")
     return Table("goals", f"Förbundets mål {year}", ("Mål", *columns), tuple(rows))
 
 
-def comments(goals: Sequence[JudgedGoal], *, every: bool = False) -> tuple[str, ...]:
+def format_comments(
+    goals: Sequence[JudgedGoal], *, include_reached: bool = False
+) -> tuple[str, ...]:
     """Format the comments on unreached goals, or on all goals, as a Markdown list."""
     lines = [
-        f"- **{one.text.rstrip('.').replace('*', '')}:** {' '.join(one.comment.split())}"
-        for one in goals
-        if one.comment and (every or one.verdict is not GoalVerdict.REACHED)
+        f"- **{goal.text.rstrip('.').replace('*', '')}:** {' '.join(goal.comment.split())}"
+        for goal in goals
+        if goal.comment and (include_reached or goal.verdict is not GoalVerdict.REACHED)
     ]
     return ("\n".join(lines),) if lines else ()
 
 
-def scorecard(areas: Sequence[Area], year: int) -> list[Chapter]:
+def build_scorecard(areas: Sequence[Area], year: int) -> list[Chapter]:
     """Return the styrkort: one chapter with one table."""
-    goals = goals_in(areas)
-    table = goals_table(areas, year, results=True)
-    return [Chapter(table.caption, (summary(goals), table, *comments(goals)))] if goals else []
+    goals = flatten_goals(areas)
+    table = build_goals_table(areas, year, results=True)
+    return (
+        [Chapter(table.caption, (summarize_goals(goals), table, *format_comments(goals)))]
+        if goals
+        else []
+    )
 
 
-def _measured(goal: JudgedGoal) -> tuple[str, str]:
+def _goal_identity(goal: JudgedGoal) -> tuple[str, str]:
     """Identify a goal across years: a computed one by its measure, a manual one by its text."""
     return goal.measure, "" if goal.indicator else goal.text
 
 
-def _area_table(area: Area, before: Sequence[JudgedGoal], year: int) -> Table:
-    earlier = {_measured(one): one.result for one in before if one.result != NOTHING.words}
+def _build_area_table(area: Area, previous_goals: Sequence[JudgedGoal], year: int) -> Table:
+    previous_results = {
+        _goal_identity(previous_goal): previous_goal.result
+        for previous_goal in previous_goals
+        if previous_goal.result != NO_READING.words
+    }
     columns = ["Mål", "Målvärde", "Resultat", "Status"]
-    rows = [_row(str(n), goal) for n, goal in enumerate(area.goals)]
-    if any(_measured(one) in earlier for one in area.goals):
+    rows = [_build_result_row(str(index), goal) for index, goal in enumerate(area.goals)]
+    if any(_goal_identity(area_goal) in previous_results for area_goal in area.goals):
         columns.append(f"Resultat {year - 1}")
-        last = (Cell(earlier.get(_measured(one), "–")) for one in area.goals)
-        rows = [replace(row, cells=(*row.cells, one)) for row, one in zip(rows, last, strict=True)]
-    asked = [one.indicator for one in area.goals if one.measure.startswith(ASKED)]
-    remark = f"Andel höga svar i enkät. {' '.join(asked)}" if asked else ""
+        previous_cells = (
+            Cell(previous_results.get(_goal_identity(area_goal), "–")) for area_goal in area.goals
+        )
+        rows = [
+            replace(row, cells=(*row.cells, cell))
+            for row, cell in zip(rows, previous_cells, strict=True)
+        ]
+    questions = [
+        area_goal.indicator
+        for area_goal in area.goals
+        if area_goal.measure.startswith(SURVEY_PREFIX)
+    ]
+    remark = f"Andel höga svar i enkät. {' '.join(questions)}" if questions else ""
     return Table(area.name, area.name, tuple(columns), tuple(rows), remark)
 
 
-def _area(area: Area, before: Sequence[JudgedGoal], year: int) -> Chapter:
+def _build_area_chapter(area: Area, previous_goals: Sequence[JudgedGoal], year: int) -> Chapter:
     text = [area.text] if area.text else []
-    table = [_area_table(area, before, year)] if area.goals else []
-    return Chapter(area.name, (*text, *table, *comments(area.goals, every=True)), level=2)
+    table = [_build_area_table(area, previous_goals, year)] if area.goals else []
+    return Chapter(
+        area.name, (*text, *table, *format_comments(area.goals, include_reached=True)), level=2
+    )
 
 
-def example(texts: Mapping[str, str]) -> Chapter:
+def build_example_chapter(texts: Mapping[str, str]) -> Chapter:
     """Return a good example as it is printed."""
-    told = (f"**{word}.** {texts[name]}" for name, word in PARTS.items() if name != "heading")
-    return Chapter(texts["heading"], tuple(told), level=2)
+    paragraphs = (
+        f"**{label}.** {texts[name]}" for name, label in PARTS.items() if name != "heading"
+    )
+    return Chapter(texts["heading"], tuple(paragraphs), level=2)
 
 
-def accounts(
+def build_social_accounts(
     year: int,
     *,
     intro: str,
     areas: Sequence[Area],
-    before: Sequence[Area],
+    previous_areas: Sequence[Area],
     participants: Sequence[str | Table],
-    measures: Sequence[gender.Compared],
+    measures: Sequence[gender.GenderComparison],
     equivalents: Sequence[Table | Chart],
     examples: Sequence[Mapping[str, str]],
 ) -> Iterator[Chapter]:
@@ -127,16 +153,24 @@ def accounts(
         yield Chapter(_PARTICIPANTS, tuple(participants))
     if equivalents:
         yield Chapter("Helårsekvivalenter", (_EQUIVALENTS, *equivalents))
-    yield Chapter(_RESULTS, (summary(goals_in(areas)),))
-    yield from (_area(one, goals_in(before), year) for one in areas if one.goals or one.text)
+    yield Chapter(_RESULTS, (summarize_goals(flatten_goals(areas)),))
+    yield from (
+        _build_area_chapter(area, flatten_goals(previous_areas), year)
+        for area in areas
+        if area.goals or area.text
+    )
     if measures:
-        index = gender.index(measures)
-        said = f"Årets index är {index.words}." if index.value is not None else "Index saknas."
-        told = f"{said} Indexet är den andel av måtten, i procent, som ligger inom sin gräns."
-        yield Chapter("Jämställdhetsindex", (told, gender.table(measures)))
+        index = gender.compute_index(measures)
+        index_text = (
+            f"Årets index är {index.words}." if index.value is not None else "Index saknas."
+        )
+        index_paragraph = (
+            f"{index_text} Indexet är den andel av måtten, i procent, som ligger inom sin gräns."
+        )
+        yield Chapter("Jämställdhetsindex", (index_paragraph, gender.build_gender_table(measures)))
     if examples:
         yield Chapter("Goda exempel")
-        yield from map(example, examples)
+        yield from map(build_example_chapter, examples)
 
 
 def without_repeats(chapters: Sequence[Chapter], *, has_initiatives: bool) -> list[Chapter]:
@@ -144,7 +178,7 @@ def without_repeats(chapters: Sequence[Chapter], *, has_initiatives: bool) -> li
 
     That is the table of each area's goals and, with ``has_initiatives``, that of the initiatives.
     """
-    kept = []
+    remaining = []
     for chapter in chapters:
         repeated = {chapter.heading, *["initiatives"] * has_initiatives}
         parts = [
@@ -155,12 +189,12 @@ def without_repeats(chapters: Sequence[Chapter], *, has_initiatives: bool) -> li
         if chapter.heading == _RESULTS:
             parts.append("Varje mål och dess resultat finns i tabellen över förbundets mål.")
         if parts or not chapter.parts:
-            kept.append(replace(chapter, parts=tuple(parts)))
-    return kept
+            remaining.append(replace(chapter, parts=tuple(parts)))
+    return remaining
 
 
 # Called as in the årsredovisning, so that a text can be moved between the two.
-_COUNTED = {
+_COUNT_FIELDS = {
     "deltagare": (("participants", Gender.ALL), "Antal deltagare"),
     "deltagare.kvinnor": (("participants", Gender.WOMEN), "Antal kvinnor bland deltagarna"),
     "deltagare.man": (("participants", Gender.MEN), "Antal män bland deltagarna"),
@@ -169,26 +203,28 @@ _COUNTED = {
 }
 
 
-def fields(
+def build_prose_fields(
     year: int,
     goals: Mapping[int, JudgedGoal],
     participants: Participants | None,
-    measures: Sequence[gender.Compared],
+    measures: Sequence[gender.GenderComparison],
 ) -> dict[str, ProseField]:
     """Build the prose fields by name; hidden figures have no value (rule SMALL)."""
 
-    def every() -> Iterator[ProseField]:
+    def iter_fields() -> Iterator[ProseField]:
         yield ProseField("ar", "Året", str(year))
-        for name, (cell, explanation) in _COUNTED.items():
-            shown = participants.shown[cell] if participants else None
+        for name, (cell, explanation) in _COUNT_FIELDS.items():
+            count = participants.shown[cell] if participants else None
             yield ProseField(
-                name, explanation, None if shown is None else display.format_count(shown)
+                name, explanation, None if count is None else display.format_count(count)
             )
-        index = gender.index(measures)
-        yield ProseField("index", "Jämställdhetsindex", None if index is NOTHING else index.words)
-        yield ProseField("mal", "Hur många mål som är uppnådda", summary([*goals.values()]))
-        for key, goal in goals.items():
-            result = None if goal.result == NOTHING.words else goal.result
-            yield ProseField(f"mal.{key}", f"Resultatet för ”{goal.text}”", result)
+        index = gender.compute_index(measures)
+        yield ProseField(
+            "index", "Jämställdhetsindex", None if index is NO_READING else index.words
+        )
+        yield ProseField("mal", "Hur många mål som är uppnådda", summarize_goals([*goals.values()]))
+        for goal_id, goal in goals.items():
+            result = None if goal.result == NO_READING.words else goal.result
+            yield ProseField(f"mal.{goal_id}", f"Resultatet för ”{goal.text}”", result)
 
-    return {one.name: one for one in every()}
+    return {prose_field.name: prose_field for prose_field in iter_fields()}

@@ -34,7 +34,7 @@ class Event(StrEnum):
     CHANGE = "change"
 
 
-STATE_WORDS = {
+STATE_TAGS = {
     ExampleState.DRAFT: ("draft", "Utkast"),
     ExampleState.ASKED: ("current", "Väntar på läsning"),
     ExampleState.RETURNED: ("warning", "Behöver skrivas om"),
@@ -51,7 +51,7 @@ class Access:
     asks_chair: bool
 
 
-def _second_person(is_writer: bool) -> str | None:  # noqa: FBT001 -- the machine's facts
+def _require_other_reader(is_writer: bool) -> str | None:  # noqa: FBT001 -- the machine's facts
     return "example.own" if is_writer else None
 
 
@@ -62,30 +62,32 @@ MACHINE: StateMachine[ExampleState, Event, bool] = StateMachine(
     [
         Transition(_S.DRAFT, Event.ASK, _S.ASKED),
         Transition(_S.ASKED, Event.ASK, _S.ASKED),  # somebody else instead
-        Transition(_S.ASKED, Event.PASS, _S.PASSED, (_second_person,)),
-        Transition(_S.ASKED, Event.RETURN, _S.RETURNED, (_second_person,)),
-        *(Transition(one, Event.CHANGE, _S.DRAFT) for one in _S),
+        Transition(_S.ASKED, Event.PASS, _S.PASSED, (_require_other_reader,)),
+        Transition(_S.ASKED, Event.RETURN, _S.RETURNED, (_require_other_reader,)),
+        *(Transition(state, Event.CHANGE, _S.DRAFT) for state in _S),
     ],
 )
 
 
-def _asked_of_chair(_actor: Actor | None, obj: object | None) -> bool:
+def _is_awaiting_chair(_actor: Actor | None, obj: object | None) -> bool:
     return obj is None or (isinstance(obj, Access) and obj.asks_chair and obj.state is _S.ASKED)
 
 
 CHAIRS = frozenset({Role.CHAIR, Role.VICE_CHAIR})
-chair = has_role(*CHAIRS)
-READ_EXAMPLE = permission("social_accounts.read_example", is_office, (chair, _asked_of_chair))
+is_chair = has_role(*CHAIRS)
+READ_EXAMPLE = permission("social_accounts.read_example", is_office, (is_chair, _is_awaiting_chair))
 
 
-def task(actor: Actor, access: Access) -> str:
+def describe_task(actor: Actor, access: Access) -> str:
     """Return the user's task text for a pending example, or "" if it waits for others."""
-    wrote = actor.person_id in access.writers
+    is_writer = actor.person_id in access.writers
     if access.state is _S.RETURNED:
-        return "Skriv om ett gott exempel där någon kan kännas igen" if wrote else ""
-    asked = chair if access.asks_chair else is_office
+        return "Skriv om ett gott exempel där någon kan kännas igen" if is_writer else ""
+    is_reader = is_chair if access.asks_chair else is_office
     return (
-        "Läs ett gott exempel: kan någon kännas igen?" if asked(actor, None) and not wrote else ""
+        "Läs ett gott exempel: kan någon kännas igen?"
+        if is_reader(actor, None) and not is_writer
+        else ""
     )
 
 
@@ -105,7 +107,7 @@ _DIAGNOSIS = (
     r"|funktionsnedsättning|hjärnskad|hörselskad|synskad|sjukdom)\w*|(?:alkohol|drog|spel)beroende"
     r"|[a-z]\d\d\.\d"
 )
-_BY_WORDS = {
+_IDENTIFYING_PATTERNS = {
     "Ålder": re.compile(rf"\b(?:{_AGE})\b", re.IGNORECASE),
     "Diagnos": re.compile(rf"\b(?:{_DIAGNOSIS})\b", re.IGNORECASE),
     "Personnummer": re.compile(r"\b(?:19|20)?\d\d[01]\d[0-3]\d\s?\d{4}\b"),
@@ -115,18 +117,24 @@ _BY_WORDS = {
 _NAME = re.compile(r"(?<=[^\s.!?:#*•–-])[ \t]+[”\"(]?([A-ZÅÄÖ][a-zåäöéü]+(?:-\w+)?)")
 # Also first in a sentence, before an age ("Amina, 34"); and a workplace in capitals.
 _OTHER_NAME = re.compile(r"\b[A-ZÅÄÖ][a-zåäöéü]+(?=,? \(?\d\d\b(?:[,)]| år))|\b[A-ZÅÄÖ]{3,}\b")
-_EVERYWHERE = re.compile(
+_COMMON_NAMES = re.compile(
     "arbetsförmedling|försäkringskass|socialtjänst|samordnings|region|kommun|finsam|hälsocentral"
     "|vårdcentral|sverige|komvux|sfi$|sip$|ips$|lss$|efter$|under$"
 )
 
 
-def pointed_out(texts: Mapping[str, str], places: Iterable[str]) -> dict[str, list[str]]:
+def find_identifying_words(texts: Mapping[str, str], places: Iterable[str]) -> dict[str, list[str]]:
     """Return, by kind, the words that may identify a person, including the given places."""
     text = "\n".join(texts.values())
-    found = {kind: pattern.findall(text) for kind, pattern in _BY_WORDS.items()}
-    own = [re.findall(rf"\b{re.escape(one)}\w*", text, re.IGNORECASE) for one in places]
+    words_by_kind = {kind: pattern.findall(text) for kind, pattern in _IDENTIFYING_PATTERNS.items()}
+    place_matches = [
+        re.findall(rf"\b{re.escape(place)}\w*", text, re.IGNORECASE) for place in places
+    ]
     capitals = [*_NAME.findall(text), *_OTHER_NAME.findall(text)]
-    names = [n for n in capitals if not _EVERYWHERE.match(n.lower()) and n not in found["Diagnos"]]
-    found["Ort eller namn"] = [*(word for words in own for word in words), *names]
-    return {kind: list(dict.fromkeys(words)) for kind, words in found.items() if words}
+    names = [
+        name
+        for name in capitals
+        if not _COMMON_NAMES.match(name.lower()) and name not in words_by_kind["Diagnos"]
+    ]
+    words_by_kind["Ort eller namn"] = [*(word for words in place_matches for word in words), *names]
+    return {kind: list(dict.fromkeys(words)) for kind, words in words_by_kind.items() if words}

@@ -11,12 +11,12 @@ from app.kernel.core.money import NBSP
 from app.reporting.goals.domain import goals
 from app.reporting.goals.domain.goals import Reading, Yardstick
 
-MOST_SHARE, MOST_POINTS = 60, 20
+MAX_SHARE, MAX_POINTS_APART = 60, 20
 DIFFERENCE = "difference"
-NUMBERS = ("women", "men", "women_whole", "men_whole")
+COUNT_FIELDS = ("women", "men", "women_whole", "men_whole")
 SOURCES = {
-    one.key: one
-    for one in (
+    source.key: source
+    for source in (
         Yardstick("participants", "Fördelningen bland deltagarna", goals.REPORTS),
         Yardstick("work", "Fördelningen bland dem som gick till arbete", goals.REPORTS),
         Yardstick("studies", "Fördelningen bland dem som gick till studier", goals.REPORTS),
@@ -39,7 +39,7 @@ class Pair:
 
 
 @dataclass(frozen=True, slots=True)
-class Compared:
+class GenderComparison:
     """One measure as it is printed; ``even`` is None when it cannot be judged."""
 
     name: str
@@ -51,77 +51,97 @@ class Compared:
 
 def is_difference(source: str) -> bool:
     """Say whether a source compares two shares."""
-    return source == DIFFERENCE or source.startswith(goals.ASKED)
+    return source == DIFFERENCE or source.startswith(goals.SURVEY_PREFIX)
 
 
-def typed(source: str, numbers: Mapping[str, int | None]) -> Pair | None:
+def parse_entered_pair(source: str, numbers: Mapping[str, int | None]) -> Pair | None:
     """Validate the counts entered for a source; None if it takes none or none are given."""
     if source not in SOURCES or SOURCES[source].origin != goals.TYPED:
         return None
-    names = NUMBERS if is_difference(source) else NUMBERS[:2]
-    given = {name: value for name in names if (value := numbers.get(name)) is not None}
-    if not given:
+    names = COUNT_FIELDS if is_difference(source) else COUNT_FIELDS[:2]
+    counts = {name: value for name in names if (value := numbers.get(name)) is not None}
+    if not counts:
         return None
     for name in names:
-        if given.get(name, -1) < 0:
+        if counts.get(name, -1) < 0:
             raise DomainError("social.no_counts", field=name)
-        if given[name] > given.get(f"{name}_whole", given[name]) >= 0:
+        if counts[name] > counts.get(f"{name}_whole", counts[name]) >= 0:
             raise DomainError("social.over_whole", field=name)
-    return Pair(given["women"], given["men"], given.get("women_whole"), given.get("men_whole"))
+    return Pair(counts["women"], counts["men"], counts.get("women_whole"), counts.get("men_whole"))
 
 
-def compared(name: str, source: str, pair: Pair | None, least: int) -> Compared:
+def compare_genders(
+    name: str, source: str, pair: Pair | None, min_group_size: int
+) -> GenderComparison:
     """Judge a measure by its printed percentages: 40–60, or at most 20 apart (rule EVEN)."""
-    apart = is_difference(source)
-    rule = f"Högst {MOST_POINTS} procentenheters skillnad" if apart else f"40–60{NBSP}%"
+    compares_shares = is_difference(source)
+    rule = (
+        f"Högst {MAX_POINTS_APART} procentenheters skillnad" if compares_shares else f"40–60{NBSP}%"
+    )
     if pair is None:
-        return Compared(name, "–", "–", rule, None)
-    both = pair.women + pair.men
-    wholes = (pair.women_whole or 0, pair.men_whole or 0) if apart else (both, both)
+        return GenderComparison(name, "–", "–", rule, None)
+    total = pair.women + pair.men
+    wholes = (pair.women_whole or 0, pair.men_whole or 0) if compares_shares else (total, total)
     # Seat holders are public, and a survey's small groups are already hidden.
-    least = 1 if source == "seats" or source.startswith(goals.ASKED) else max(least, 1)
-    if min(wholes) < least:
-        said = HIDDEN if max(wholes) or pair.hidden else "–"
-        return Compared(name, said, said, rule, None)
+    min_group_size = (
+        1 if source == "seats" or source.startswith(goals.SURVEY_PREFIX) else max(min_group_size, 1)
+    )
+    if min(wholes) < min_group_size:
+        placeholder = HIDDEN if max(wholes) or pair.hidden else "–"
+        return GenderComparison(name, placeholder, placeholder, rule, None)
     parts = list(zip((pair.women, pair.men), wholes, strict=True))
     women, men = (compute_percent(part, whole) for part, whole in parts)
-    even = abs(women - men) <= MOST_POINTS if apart else max(women, men) <= MOST_SHARE
-    of = "svarande" if apart else "personer"
-    read = [goals.of_persons(GoalResult(format_share(*one, of), *one), least) for one in parts]
-    if pair.hidden or (not apart and any(one.hidden for one in read)):
+    even = abs(women - men) <= MAX_POINTS_APART if compares_shares else max(women, men) <= MAX_SHARE
+    unit = "svarande" if compares_shares else "personer"
+    readings = [
+        goals.build_persons_reading(GoalResult(format_share(*part, unit), *part), min_group_size)
+        for part in parts
+    ]
+    if pair.hidden or (not compares_shares and any(reading.hidden for reading in readings)):
         # Of seven persons only three and four are even, so the verdict would reveal both groups.
-        telling = not apart and both * (100 - MOST_SHARE) < least * 100
-        return Compared(name, HIDDEN, HIDDEN, rule, None if telling else even)
-    return Compared(name, read[0].words, read[1].words, rule, even)
+        verdict_reveals = not compares_shares and total * (100 - MAX_SHARE) < min_group_size * 100
+        return GenderComparison(name, HIDDEN, HIDDEN, rule, None if verdict_reveals else even)
+    return GenderComparison(name, readings[0].words, readings[1].words, rule, even)
 
 
-def index(measures: Sequence[Compared]) -> Reading:
+def compute_index(measures: Sequence[GenderComparison]) -> Reading:
     """Return the share of even measures among those that can be judged."""
-    judged = [one.even for one in measures if one.even is not None]
+    judged = [measure.even for measure in measures if measure.even is not None]
     if not judged:
-        return goals.NOTHING
+        return goals.NO_READING
     value = compute_percent(sum(judged), len(judged))
     return Reading(f"{value} ({sum(judged)} av {len(judged)} mått)", value)
 
 
-_STATES = {
+_VERDICT_CELLS = {
     True: Cell("Jämställt", mark="done"),
     False: Cell("Inte jämställt", mark="rejected"),
     None: Cell("Räknas inte", mark="skipped"),
 }
 
 
-def table(measures: Sequence[Compared]) -> Table:
+def build_gender_table(measures: Sequence[GenderComparison]) -> Table:
     """Build the table of gender measures, one row each."""
     rows = (
-        Row(str(n), one.name, (Cell(one.women), Cell(one.men), Cell(one.rule), _STATES[one.even]))
-        for n, one in enumerate(measures)
+        Row(
+            str(row_number),
+            measure.name,
+            (
+                Cell(measure.women),
+                Cell(measure.men),
+                Cell(measure.rule),
+                _VERDICT_CELLS[measure.even],
+            ),
+        )
+        for row_number, measure in enumerate(measures)
     )
-    left_out = any(one.even is None for one in measures)
+    has_unjudged = any(measure.even is None for measure in measures)
     return Table(
         "gender",
         "Kvinnor och män",
         ("Mått", "Kvinnor", "Män", "Gräns", "Status"),
         tuple(rows),
-        "Mått som saknar uppgifter eller gäller för få räknas inte i indexet." if left_out else "",
+        "Mått som saknar uppgifter eller gäller för få räknas inte i indexet."
+        if has_unjudged
+        else "",
     )

@@ -28,7 +28,7 @@ class Bound(StrEnum):
     YES = "yes"
 
 
-BOUND_WORDS = {Bound.AT_LEAST: "Minst", Bound.AT_MOST: "Högst"}
+BOUND_LABELS = {Bound.AT_LEAST: "Minst", Bound.AT_MOST: "Högst"}
 TYPED, REPORTS, BOOKS = "Registreras", "Ur insatsernas rapporter", "Ur bokföringen"
 OWN, SURVEYS = "Ur förbundets uppföljning", "Ur enkäterna"
 
@@ -44,8 +44,8 @@ class Yardstick:
 
 
 YARDSTICKS = {
-    one.key: one
-    for one in (
+    yardstick.key: yardstick
+    for yardstick in (
         Yardstick("participants", "Antal deltagare under året", REPORTS, Scale.NUMBER),
         Yardstick("new", "Antal nya deltagare", REPORTS, Scale.NUMBER),
         Yardstick("work", goals.COMPUTED["work"], REPORTS),
@@ -65,7 +65,7 @@ YARDSTICKS = {
         Yardstick("yes", "Ja eller nej", TYPED, Scale.YES),
     )
 }
-ASKED = "asked:"  # before the key of a survey's question
+SURVEY_PREFIX = "asked:"  # before the key of a survey's question
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,7 +83,7 @@ class Reading:
     of: str = ""  # the question in the words of the year, which may be others than the goal's
 
 
-NOTHING = Reading("Uppgift saknas")
+NO_READING = Reading("Uppgift saknas")
 TOO_FEW = Reading("För få för att redovisas", hidden=True)
 
 
@@ -108,7 +108,7 @@ class Aim:
     def target_words(self) -> str:
         """Return "Minst 40 %", "Högst 85" or "Ja"."""
         unit = f"{NBSP}%" if self.yardstick.scale is Scale.SHARE else ""
-        bound = BOUND_WORDS.get(self.bound)
+        bound = BOUND_LABELS.get(self.bound)
         return f"{bound} {format_count(self.target)}{unit}" if bound else "Ja"
 
 
@@ -121,92 +121,103 @@ class Area:
     goals: tuple[JudgedGoal, ...]
 
 
-def aim(text: str, by: Yardstick, bound: Bound, target: int | None) -> Aim:
+def build_aim(text: str, yardstick: Yardstick, bound: Bound, target: int | None) -> Aim:
     """Build a goal, validating that its target suits its measure."""
-    name = "" if by.origin == TYPED else by.name
-    if by.scale is Scale.YES:
-        return Aim(text, by.key, name, Bound.YES, None)
+    name = "" if yardstick.origin == TYPED else yardstick.name
+    if yardstick.scale is Scale.YES:
+        return Aim(text, yardstick.key, name, Bound.YES, None)
     if target is None or target < 0:
         raise DomainError("social.no_target", field="target")
-    if by.scale is Scale.SHARE and target > 100:  # noqa: PLR2004
+    if yardstick.scale is Scale.SHARE and target > 100:  # noqa: PLR2004
         raise DomainError("social.over_hundred", field="target")
-    return Aim(text, by.key, name, bound, target)
+    return Aim(text, yardstick.key, name, bound, target)
 
 
-def of_persons(found: GoalResult, least: int, *, hidden: bool = False) -> Reading:
+def build_persons_reading(
+    goal_result: GoalResult, min_group_size: int, *, hidden: bool = False
+) -> Reading:
     """Build the reading for a share of persons, masking small groups (rule SMALL).
 
     "59 av 60" would reveal the remaining one.
     """
-    part, whole = found.value or 0, found.whole or 0
-    if whole < least:
-        return TOO_FEW if whole else NOTHING
-    of_whom = found.words.partition(" av ")[2].rpartition(" (")[0]
-    reveals = reveals_persons(part, whole, least)
-    if reveals and part < least:
-        return Reading(f"Färre än {least} av {of_whom}", part, whole, hidden=True)
+    part, whole = goal_result.value or 0, goal_result.whole or 0
+    if whole < min_group_size:
+        return TOO_FEW if whole else NO_READING
+    whole_text = goal_result.words.partition(" av ")[2].rpartition(" (")[0]
+    reveals = reveals_persons(part, whole, min_group_size)
+    if reveals and part < min_group_size:
+        return Reading(f"Färre än {min_group_size} av {whole_text}", part, whole, hidden=True)
     if reveals:
         return Reading(
-            f"Fler än {format_count(whole - least)} av {of_whom}", part, whole, hidden=True
+            f"Fler än {format_count(whole - min_group_size)} av {whole_text}",
+            part,
+            whole,
+            hidden=True,
         )
-    words = "Dolt, för att inte röja en liten grupp" if hidden else found.words
+    words = "Dolt, för att inte röja en liten grupp" if hidden else goal_result.words
     return Reading(words, part, whole, hidden)
 
 
-def typed(goal: Aim, least: int) -> Reading:
+def parse_entered_result(goal: Aim, min_group_size: int) -> Reading:
     """Parse a result entered by hand; percentages are computed, never entered (rule SHARE)."""
     if not goal.result:
-        return NOTHING
+        return NO_READING
     if goal.yardstick.scale is Scale.YES:
         return Reading(goal.result, int(goal.result == "Ja"))
     if goal.yardstick.scale is Scale.NUMBER:
-        return _counted(goal.result)
-    found = goals.parse_result(goal.result)
-    if found.fault == "goal.over_whole":
+        return _parse_count(goal.result)
+    parsed = goals.parse_result(goal.result)
+    if parsed.fault == "goal.over_whole":
         raise DomainError("social.over_whole", field="result")
-    if not found.whole:
+    if not parsed.whole:
         raise DomainError("social.no_share", field="result")
     if goal.measure == "persons":
-        return of_persons(found, least)
-    return Reading(found.words, found.value, found.whole)
+        return build_persons_reading(parsed, min_group_size)
+    return Reading(parsed.words, parsed.value, parsed.whole)
 
 
-def _counted(text: str) -> Reading:
+def _parse_count(text: str) -> Reading:
     try:
-        value = parsing.parse_integer(text)
+        count = parsing.parse_integer(text)
     except parsing.ParseError:
-        value = -1
-    if value < 0 or "%" in text or "procent" in text.lower():
+        count = -1
+    if count < 0 or "%" in text or "procent" in text.lower():
         raise DomainError("social.no_number", field="result")
-    return Reading(format_count(value), value)
+    return Reading(format_count(count), count)
 
 
-def outcome(goal: Aim, readings: Mapping[str, Reading], least: int) -> JudgedGoal:
+def judge_goal(goal: Aim, readings: Mapping[str, Reading], min_group_size: int) -> JudgedGoal:
     """Compare a goal's result with its target, as both are printed."""
-    by_hand = goal.yardstick.origin == TYPED
-    found = typed(goal, least) if by_hand else readings.get(goal.measure, NOTHING)
-    early = found.early and found.value is not None
-    if found.value is None or early:
-        met = None
+    is_manual = goal.yardstick.origin == TYPED
+    reading = (
+        parse_entered_result(goal, min_group_size)
+        if is_manual
+        else readings.get(goal.measure, NO_READING)
+    )
+    is_early = reading.early and reading.value is not None
+    if reading.value is None or is_early:
+        is_met = None
     elif goal.bound is Bound.YES:
-        met = bool(found.value)
+        is_met = bool(reading.value)
     else:
-        met = goals.meets_target(goal.target_words, GoalResult("", found.value, found.whole))
-    shown = replace(found, value=None, whole=None) if found.hidden else found
+        is_met = goals.meets_target(goal.target_words, GoalResult("", reading.value, reading.whole))
+    printable = replace(reading, value=None, whole=None) if reading.hidden else reading
     return JudgedGoal(
         text=goal.text,
-        indicator=found.of or goal.indicator,
+        indicator=reading.of or goal.indicator,
         target=goal.target_words,
         measure=goal.measure,
-        result=f"Hittills: {found.words}" if early else found.words,
-        value=shown.value,
-        whole=shown.whole,
-        verdict={True: GoalVerdict.REACHED, False: GoalVerdict.MISSED, None: GoalVerdict.OPEN}[met],
+        result=f"Hittills: {reading.words}" if is_early else reading.words,
+        value=printable.value,
+        whole=printable.whole,
+        verdict={True: GoalVerdict.REACHED, False: GoalVerdict.MISSED, None: GoalVerdict.OPEN}[
+            is_met
+        ],
         comment=goal.comment,
     )
 
 
-def lack(goal: JudgedGoal) -> str:
+def describe_missing_input(goal: JudgedGoal) -> str:
     """Return what a goal still needs before the year can be final, or "" (rule GOAL)."""
     if goal.comment or goal.verdict is GoalVerdict.REACHED or goal.result == TOO_FEW.words:
         return ""
@@ -216,6 +227,6 @@ def lack(goal: JudgedGoal) -> str:
     return f"”{text}” behöver ett resultat, eller en kommentar om varför det inte kan bedömas."
 
 
-def goals_in(areas: Iterable[Area]) -> list[JudgedGoal]:
+def flatten_goals(areas: Iterable[Area]) -> list[JudgedGoal]:
     """Return the goals of all areas."""
     return [goal for area in areas for goal in area.goals]

@@ -24,13 +24,13 @@ _ROWS = {
     "participants": "Deltagare under året",
     "new": "varav nya",
     "ended": "Avslutade",
-    **{one.value: f"varav {word.lower()}" for one, word in domain.COMMON_WORDS.items()},
+    **{reason.value: f"varav {label.lower()}" for reason, label in domain.COMMON_WORDS.items()},
     **{
-        one.value: f"varav till {domain.COMMON_WORDS[one].lower()}"
-        for one in domain.WORK_OR_STUDIES
+        reason.value: f"varav till {domain.COMMON_WORDS[reason].lower()}"
+        for reason in domain.WORK_OR_STUDIES
     },
 }
-_ENDS = {
+_END_REASONS_BY_MEASURE = {
     "work": domain.WORK_OR_STUDIES,
     "only_work": {Common.WORK},
     "only_studies": {Common.STUDIES},
@@ -41,10 +41,10 @@ _SUMS = {
     "participants": (("new", "earlier"), ("ended", "ongoing")),
     "ended": (("to_work", "elsewhere"), ("lasting", "not_lasting")),
     "to_work": (tuple(domain.WORK_OR_STUDIES),),
-    "elsewhere": (tuple(one for one in Common if one not in domain.WORK_OR_STUDIES),),
+    "elsewhere": (tuple(reason for reason in Common if reason not in domain.WORK_OR_STUDIES),),
     "lasting": (("to_work", Common.OTHER_LASTING),),
 }
-_BY_INITIATIVE = {
+_INITIATIVE_COLUMNS = {
     "participants": "Deltagare",
     "women": "Kvinnor",
     "men": "Män",
@@ -63,25 +63,27 @@ class Participants:
 
     def readings(self) -> dict[str, goals.Reading]:
         """Return the goal results that the reports provide, by measure key."""
-        found = {key: self._number(key) for key in ("participants", "new")}
+        readings_by_key = {key: self._build_count_reading(key) for key in ("participants", "new")}
         ended = self.exact["ended", Gender.ALL]
         rows = {"work": "to_work", "only_work": "work", "only_studies": "studies"}
-        for key in _ENDS:
+        for key in _END_REASONS_BY_MEASURE:
             row = rows.get(key, key)
             part = self.exact[row, Gender.ALL]
             hidden = self.shown[row, Gender.ALL] is None
-            said = GoalResult(format_share(part, ended, "avslutade"), part, ended)
+            goal_result = GoalResult(format_share(part, ended, "avslutade"), part, ended)
             # "Färre än 5 av 12" would print a whole that is hidden.
-            found[key] = (
+            readings_by_key[key] = (
                 goals.TOO_FEW
                 if self.shown["ended", Gender.ALL] is None
-                else goals.of_persons(said, self.results.least, hidden=hidden)
+                else goals.build_persons_reading(goal_result, self.results.least, hidden=hidden)
             )
-        return found
+        return readings_by_key
 
-    def _number(self, row: str) -> goals.Reading:
-        value, shown = self.exact[row, Gender.ALL], self.shown[row, Gender.ALL]
-        return goals.Reading(format_count(shown).capitalize(), value, hidden=shown is None)
+    def _build_count_reading(self, row: str) -> goals.Reading:
+        exact_count, printable = self.exact[row, Gender.ALL], self.shown[row, Gender.ALL]
+        return goals.Reading(
+            format_count(printable).capitalize(), exact_count, hidden=printable is None
+        )
 
     def pair(self, row: str) -> Pair:
         """Return the women and men of a row."""
@@ -92,56 +94,72 @@ class Participants:
     def tables(self, names: Mapping[int, str]) -> tuple[Table, Table]:
         """Build the tables of all participants by gender, and of participants per initiative."""
         genders = {
-            one: word
-            for one, word in {**domain.GENDERS, Gender.ALL: "Totalt"}.items()
-            if one is not Gender.NOT_STATED or self.exact["participants", one]
+            gender: label
+            for gender, label in {**domain.GENDERS, Gender.ALL: "Totalt"}.items()
+            if gender is not Gender.NOT_STATED or self.exact["participants", gender]
         }
         # Even an empty row for a reason would reveal why a small group ended.
-        reasons = any(self.shown[one, Gender.ALL] for one in Common)
-        whole = [
-            Row(key, label, tuple(build_count_cell(self.shown[key, one]) for one in genders))
+        shows_reasons = any(self.shown[reason, Gender.ALL] for reason in Common)
+        total_rows = [
+            Row(key, label, tuple(build_count_cell(self.shown[key, gender]) for gender in genders))
             for key, label in _ROWS.items()
-            if key not in domain.COMMON_WORDS or (reasons and self.exact[key, Gender.ALL])
+            if key not in domain.COMMON_WORDS or (shows_reasons and self.exact[key, Gender.ALL])
         ]
-        each = [
-            Row(str(key), names[key], tuple(build_count_cell(line[one]) for one in _BY_INITIATIVE))
+        initiative_rows = [
+            Row(
+                str(key),
+                names[key],
+                tuple(build_count_cell(line[column]) for column in _INITIATIVE_COLUMNS),
+            )
             for key, line in self.results.lines.items()
         ]
-        sums = tuple(build_count_cell(self.results.whole[one]) for one in _BY_INITIATIVE)
-        each.append(Row("all", "Totalt", sums, RowWeight.SUM))
+        sums = tuple(build_count_cell(self.results.whole[column]) for column in _INITIATIVE_COLUMNS)
+        initiative_rows.append(Row("all", "Totalt", sums, RowWeight.SUM))
         return (
-            self._table("participants", "Alla insatser", ("Grupp", *genders.values()), whole),
-            self._table("initiatives", "Varje insats", ("Insats", *_BY_INITIATIVE.values()), each),
+            self._build_table(
+                "participants", "Alla insatser", ("Grupp", *genders.values()), total_rows
+            ),
+            self._build_table(
+                "initiatives",
+                "Varje insats",
+                ("Insats", *_INITIATIVE_COLUMNS.values()),
+                initiative_rows,
+            ),
         )
 
-    def _table(self, key: str, caption: str, columns: tuple[str, ...], rows: list[Row]) -> Table:
+    def _build_table(
+        self, key: str, caption: str, columns: tuple[str, ...], rows: list[Row]
+    ) -> Table:
         note = describe_hidden_groups(self.results.least)
-        hidden = any(cell.value is None for row in rows for cell in row.cells)
-        return Table(key, caption, columns, tuple(rows), note if hidden else "")
+        has_hidden = any(cell.value is None for row in rows for cell in row.cells)
+        return Table(key, caption, columns, tuple(rows), note if has_hidden else "")
 
 
-def _column(
+def _count_rows_for_gender(
     counts: Sequence[FigureCount],
     choices: Sequence[BreakdownChoice],
     year: int,
     gender: Gender | None,
 ) -> dict[str, int]:
-    during = [one for one in counts if one.ends_on.year == year]
-    earlier = domain.count_ongoing([one for one in counts if one.ends_on.year < year], gender)
-    earlier += domain.sum_figures(during, Measure.CARRIED, gender=gender)
-    new = domain.sum_figures(during, Measure.NEW, gender=gender)
-    ends = {
-        one.value: domain.sum_figures(
-            during,
+    year_counts = [count for count in counts if count.ends_on.year == year]
+    earlier = domain.count_ongoing([count for count in counts if count.ends_on.year < year], gender)
+    earlier += domain.sum_figures(year_counts, Measure.CARRIED, gender=gender)
+    new = domain.sum_figures(year_counts, Measure.NEW, gender=gender)
+    ended_by_reason = {
+        reason.value: domain.sum_figures(
+            year_counts,
             Measure.ENDED,
             gender=gender,
-            breakdowns=domain.get_keys_in_classes(choices, {one}),
+            breakdowns=domain.get_keys_in_classes(choices, {reason}),
         )
-        for one in Common
+        for reason in Common
     }
-    ended = sum(ends.values())
-    to_work, lasting = (sum(ends[one] for one in _ENDS[key]) for key in ("work", "lasting"))
-    return ends | {
+    ended = sum(ended_by_reason.values())
+    to_work, lasting = (
+        sum(ended_by_reason[reason] for reason in _END_REASONS_BY_MEASURE[key])
+        for key in ("work", "lasting")
+    )
+    return ended_by_reason | {
         "participants": earlier + new,
         "earlier": earlier,
         "new": new,
@@ -154,48 +172,61 @@ def _column(
     }
 
 
-def participants(
+def aggregate_participants(
     counts: Mapping[int, Sequence[FigureCount]],
     choices: Sequence[BreakdownChoice],
     *,
     year: int,
-    least: int,
+    min_group_size: int,
 ) -> Participants:
     """Add up a year's reports, hiding what Läget i insatserna hides (rule SMALL)."""
-    every = [one for own in counts.values() for one in own]
-    columns = {one: _column(every, choices, year, one) for one in domain.GENDERS}
-    columns[Gender.ALL] = _column(every, choices, year, None)
-    cells = {(row, one): value for one, own in columns.items() for row, value in own.items()}
+    all_counts = [count for initiative_counts in counts.values() for count in initiative_counts]
+    columns = {
+        gender: _count_rows_for_gender(all_counts, choices, year, gender)
+        for gender in domain.GENDERS
+    }
+    columns[Gender.ALL] = _count_rows_for_gender(all_counts, choices, year, None)
+    cells = {
+        (row, gender): value
+        for gender, column_counts in columns.items()
+        for row, value in column_counts.items()
+    }
     sums: list[tuple[_Key, Sequence[_Key]]] = [
-        ((row, Gender.ALL), [(row, one) for one in domain.GENDERS]) for row in columns[Gender.ALL]
+        ((row, Gender.ALL), [(row, gender) for gender in domain.GENDERS])
+        for row in columns[Gender.ALL]
     ]
     sums += [
-        ((whole, one), [(str(row), one) for row in sorted(parts)])
-        for one in columns
-        for whole, ways in _SUMS.items()
-        for parts in ways
+        ((whole, gender), [(str(row), gender) for row in sorted(parts)])
+        for gender in columns
+        for whole, splits in _SUMS.items()
+        for parts in splits
     ]
-    found = compute_participant_results(counts, choices, year=year, least=least)
-    same = {"women": Gender.WOMEN, "men": Gender.MEN, "others": Gender.NOT_STATED}
-    telling = [
-        ("participants", same[name]) if name in same else (name, Gender.ALL)
-        for name, value in found.whole.items()
+    year_results = compute_participant_results(counts, choices, year=year, least=min_group_size)
+    genders_by_name = {"women": Gender.WOMEN, "men": Gender.MEN, "others": Gender.NOT_STATED}
+    revealing_keys = [
+        ("participants", genders_by_name[name]) if name in genders_by_name else (name, Gender.ALL)
+        for name, value in year_results.whole.items()
         if value is None and name != "volume"
     ]
-    told = {bar.label for bar in found.reasons if bar.value is not None}
-    during = [one for one in every if one.ends_on.year == year]
-    telling += [
-        (one.common.value, Gender.ALL)
-        for one in choices
-        if one.name not in told and domain.sum_figures(during, Measure.ENDED, breakdowns={one.key})
+    shown_reasons = {bar.label for bar in year_results.reasons if bar.value is not None}
+    year_counts = [count for count in all_counts if count.ends_on.year == year]
+    revealing_keys += [
+        (choice.common.value, Gender.ALL)
+        for choice in choices
+        if choice.name not in shown_reasons
+        and domain.sum_figures(year_counts, Measure.ENDED, breakdowns={choice.key})
     ]
     # That none of two women went to work tells how it went for both.
-    few = [column for column in columns if is_small(cells["ended", column], least)]
-    telling += [(row.value, column) for column in few for row in Common]
-    telling += [
+    small_columns = [
+        column for column in columns if is_small(cells["ended", column], min_group_size)
+    ]
+    revealing_keys += [(row.value, column) for column in small_columns for row in Common]
+    revealing_keys += [
         (row, column)
         for column in columns
-        if is_unanimous(cells["to_work", column], cells["ended", column], least)
+        if is_unanimous(cells["to_work", column], cells["ended", column], min_group_size)
         for row in ("to_work", *(reason.value for reason in domain.WORK_OR_STUDIES))
     ]
-    return Participants(cells, hide_small_groups(cells, sums, least, telling), found)
+    return Participants(
+        cells, hide_small_groups(cells, sums, min_group_size, revealing_keys), year_results
+    )

@@ -16,9 +16,15 @@ from app.kernel.core.errors import DomainError
 from app.kernel.text import unread
 from app.kernel.text.cleaning import clean_line, fold_for_search
 from app.reporting.goals.domain import equivalents
-from app.reporting.goals.domain.equivalents import NATION, USUAL_AGES, Figures, Key, among
+from app.reporting.goals.domain.equivalents import (
+    DEFAULT_AGES,
+    NATION,
+    Figures,
+    Key,
+    filter_member_regions,
+)
 
-MOST_REGIONS = 30
+MAX_REGIONS = 30
 _SUM, _INHABITANTS, _ASSISTANCE = "sum", "inhabitants", "assistance"
 _BENEFITS = {
     "sickness": r"sjukpenning\S*",
@@ -42,7 +48,7 @@ _VALUES: dict[str, dict[str, str]] = {
         Gender.MEN: "män",
     },
 }
-_WORDS = [
+_LABEL_PATTERNS = [
     (variable, value, re.compile(rf"(?<![\w-])(?:{pattern})(?![\w-])", re.IGNORECASE))
     for variable, patterns in _VALUES.items()
     for value, pattern in patterns.items()
@@ -55,7 +61,7 @@ _VARIABLE = re.compile("region|kommun|kön|ålder(?:sgrupp)?|månad|tid|tabellin
 _TOTAL = re.compile("total|summa|s:a", re.IGNORECASE)  # a row that somebody has added
 _NOT_A_NAME = re.compile(r"^[\d+ -]+|[ ,]*(?:\(?\d\)|\*+)?[ ,]*$")  # codes, marks of footnotes
 _MISSING = re.compile(r"\.+|…|-")
-_WHOLE = re.compile(r"(\d{1,3}(?:[ .,']\d{3})+|\d+)(?:[.,](\d{1,2}|\d{4,}))?")
+_INTEGER = re.compile(r"(\d{1,3}(?:[ .,']\d{3})+|\d+)(?:[.,](\d{1,2}|\d{4,}))?")
 _VALUE = re.compile(r"[-+]?\d[\d .,']*%?|\.+|…|-")
 _HEAD_ROWS = 50
 _Labels = dict[str, str]
@@ -65,7 +71,7 @@ _Months = dict[Key, dict[str, int | None]]
 
 
 @dataclass(frozen=True, slots=True)
-class Understood:
+class ParsedScbFile:
     """The figures of an SCB file, with remarks and the content that was not read."""
 
     figures: Figures
@@ -75,66 +81,72 @@ class Understood:
 
 
 @lru_cache(maxsize=1024)
-def _labels(cell: str) -> _Labels:
+def _parse_labels(cell: str) -> _Labels:
     """Return the variable values that a cell names; any remaining text is a region."""
-    found = {}
+    labels = {}
     if month := _MONTH.search(cell):
-        found["month"], cell = f"{month[1]}-{month[2]}", _MONTH.sub("", cell)
+        labels["month"], cell = f"{month[1]}-{month[2]}", _MONTH.sub("", cell)
     if age := _AGE.search(cell):
-        found["age"], cell = f"{age[1]}–{age[2]}", _AGE.sub("", cell)
-    for variable, value, pattern in _WORDS:
+        labels["age"], cell = f"{age[1]}–{age[2]}", _AGE.sub("", cell)
+    for variable, value, pattern in _LABEL_PATTERNS:
         if pattern.search(cell):
-            found.setdefault(variable, value)
+            labels.setdefault(variable, value)
             cell = pattern.sub("", cell)
-    name = equivalents.place_of(_NOT_A_NAME.sub("", " ".join(cell.split())))
+    name = equivalents.extract_place_name(_NOT_A_NAME.sub("", " ".join(cell.split())))
     if name[:1].isalpha() and not (_VARIABLE.fullmatch(name) or _TOTAL.fullmatch(name)):
-        found["region"] = name if name not in {name.upper(), name.lower()} else name.title()
-    return found
+        labels["region"] = name if name not in {name.upper(), name.lower()} else name.title()
+    return labels
 
 
-def _is_known(cell: str) -> bool:
+def _names_variable_value(cell: str) -> bool:
     """Say whether a cell names a month, an age, a gender or what is counted."""
-    return bool(_labels(cell).keys() - {"region"})
+    return bool(_parse_labels(cell).keys() - {"region"})
 
 
 def _is_text(cell: str) -> bool:
     return bool(cell) and not _VALUE.fullmatch(cell)
 
 
-def _unstepped(rows: _Rows) -> _Rows:
+def _flatten_stepped_labels(rows: _Rows) -> _Rows:
     """Move labels that sit on indented rows of their own down to their row of numbers."""
-    found = [list(row) for row in rows]
+    flattened = [list(row) for row in rows]
     steps: dict[int, list[str]] = {}  # by the column of the row's only cell
-    for row in found:
-        filled = [at for at, cell in enumerate(row) if cell]
-        steps = {at: one for at, one in steps.items() if at < min(filled, default=0)}
-        if len(filled) == 1 and _is_text(row[filled[0]]):
-            steps[filled[0]] = row
+    for row in flattened:
+        filled_columns = [column for column, cell in enumerate(row) if cell]
+        steps = {
+            column: step_row
+            for column, step_row in steps.items()
+            if column < min(filled_columns, default=0)
+        }
+        if len(filled_columns) == 1 and _is_text(row[filled_columns[0]]):
+            steps[filled_columns[0]] = row
             continue
-        for at, above in steps.items() if any(map(_VALUE.fullmatch, row)) else ():
-            row[at], above[at] = above[at], ""
+        for column, above in steps.items() if any(map(_VALUE.fullmatch, row)) else ():
+            row[column], above[column] = above[column], ""
         steps = {}
-    return found
+    return flattened
 
 
-def _first_row(rows: _Rows) -> int | None:
+def _find_first_data_row(rows: _Rows) -> int | None:
     """Return the index of the first row with labels and numbers below some headings."""
-    headed = False
-    for n, row in enumerate(rows[:_HEAD_ROWS]):
-        if headed and any(map(_is_text, row)) and any(map(_VALUE.fullmatch, row)):
-            return n
-        headed = headed or any(_is_known(one) or _VARIABLE.fullmatch(one) for one in row[1:])
+    has_headings = False
+    for index, row in enumerate(rows[:_HEAD_ROWS]):
+        if has_headings and any(map(_is_text, row)) and any(map(_VALUE.fullmatch, row)):
+            return index
+        has_headings = has_headings or any(
+            _names_variable_value(cell) or _VARIABLE.fullmatch(cell) for cell in row[1:]
+        )
     return None
 
 
-def _heads(rows: _Rows, columns: Iterable[int]) -> dict[int, _Labels]:
+def _map_column_labels(rows: _Rows, columns: Iterable[int]) -> dict[int, _Labels]:
     """Return the labels above some columns; a heading applies until the next one."""
-    heads: dict[int, _Labels] = {at: {} for at in columns}
+    heads: dict[int, _Labels] = {column: {} for column in columns}
     for row in rows:
-        last: _Labels = {}
-        for at in heads:
-            last = _labels(row[at]) if row[at] else last
-            heads[at] |= last
+        current_labels: _Labels = {}
+        for column in heads:
+            current_labels = _parse_labels(row[column]) if row[column] else current_labels
+            heads[column] |= current_labels
     return heads
 
 
@@ -147,117 +159,144 @@ class _Layout:
     heads: Mapping[int, _Labels]
 
 
-def _layout(above: _Rows, body: _Rows, places: Collection[str]) -> _Layout:
-    first = body[0]
-    texts = [at for at, cell in enumerate(first) if _is_text(cell)]
-    above = [row for row in above if any(row[texts[0] + 1 :])]  # a title heads no column
-    names = [at for at in texts if _is_known(first[at])]
-    rest = [at for at in texts if at not in names and not any(_is_known(r[at]) for r in above)]
+def _detect_layout(above: _Rows, body: _Rows, places: Collection[str]) -> _Layout:
+    first_row = body[0]
+    text_columns = [column for column, cell in enumerate(first_row) if _is_text(cell)]
+    above = [row for row in above if any(row[text_columns[0] + 1 :])]  # a title heads no column
+    label_columns = [column for column in text_columns if _names_variable_value(first_row[column])]
+    other_text_columns = [
+        column
+        for column in text_columns
+        if column not in label_columns
+        and not any(_names_variable_value(heading_row[column]) for heading_row in above)
+    ]
 
-    def is_ours(at: int) -> bool:
-        found = {_labels(row[at]).get("region", "") for row in body}
-        return NATION in found or bool(among(found, places))
+    def has_known_regions(column: int) -> bool:
+        regions = {_parse_labels(row[column]).get("region", "") for row in body}
+        return NATION in regions or bool(filter_member_regions(regions, places))
 
     # Beside the regions there may be somebody's own column of remarks, and SCB's codes.
-    region = max(rest, key=is_ours, default=None)
-    heads = _heads(above, (at for at in range(len(first)) if at not in {*names, *rest}))
-    numbers = {at: head for at, head in heads.items() if head.keys() - {"region"}}
-    if region is None or not numbers:
-        numbers = {at: head for at, head in heads.items() if head}
-    return _Layout(names, region, numbers)
+    region = max(other_text_columns, key=has_known_regions, default=None)
+    heads = _map_column_labels(
+        above,
+        (
+            column
+            for column in range(len(first_row))
+            if column not in {*label_columns, *other_text_columns}
+        ),
+    )
+    number_columns = {column: head for column, head in heads.items() if head.keys() - {"region"}}
+    if region is None or not number_columns:
+        number_columns = {column: head for column, head in heads.items() if head}
+    return _Layout(label_columns, region, number_columns)
 
 
 def _read_body(rows: _Rows, places: Collection[str]) -> tuple[list[_Cell], list[str]]:
     """Return the data cells with their row numbers and labels, and the unread content."""
-    rows = _unstepped(rows)
-    start = _first_row(rows)
+    rows = _flatten_stepped_labels(rows)
+    start = _find_first_data_row(rows)
     if start is None:
         return [], []
     width = max(map(len, rows[: start + 1]))
     rows = [[*row, *[""] * (width - len(row))] for row in rows]
     table = [row[:width] for row in rows]
-    layout = _layout(table[:start], table[start:], places)
-    before: _Labels = {}
+    layout = _detect_layout(table[:start], table[start:], places)
+    carried_labels: _Labels = {}
     body: list[_Cell] = []
     unread_rows: list[str] = []
-    spare: dict[int, list[str]] = {}
-    naming = {*layout.names, layout.region}
-    codes = {at - 1 for at in naming if at}  # SCB's code of a region or a gender stands before it
-    used = {*naming, *codes, *layout.heads}
-    for n, row in enumerate(rows[start:], start + 1):
-        own = [_labels(row[at]) for at in layout.names]
-        for labels in own:
-            before |= {key: value for key, value in labels.items() if key != "region"}
+    unused_cells: dict[int, list[str]] = {}
+    label_columns = {*layout.names, layout.region}
+    code_columns = {
+        column - 1 for column in label_columns if column
+    }  # SCB's code of a region or a gender stands before it
+    used_columns = {*label_columns, *code_columns, *layout.heads}
+    for row_number, row in enumerate(rows[start:], start + 1):
+        row_labels = [_parse_labels(row[column]) for column in layout.names]
+        for labels in row_labels:
+            carried_labels |= {key: value for key, value in labels.items() if key != "region"}
         if layout.region is not None and row[layout.region]:
-            before["region"] = _labels(row[layout.region]).get("region", "")
-        cells = {at: row[at] for at in layout.heads if row[at]}
-        named = len(own) > 1 and all(_is_known(row[at]) for at in layout.names)
-        if not (named or any(map(_VALUE.fullmatch, cells.values()))):
+            carried_labels["region"] = _parse_labels(row[layout.region]).get("region", "")
+        cells = {column: row[column] for column in layout.heads if row[column]}
+        is_fully_labelled = len(row_labels) > 1 and all(
+            _names_variable_value(row[column]) for column in layout.names
+        )
+        if not (is_fully_labelled or any(map(_VALUE.fullmatch, cells.values()))):
             continue  # a heading or a footnote
-        labelled = {at: layout.heads[at] | before for at in cells}
-        body += [(n, labelled[at], cell) for at, cell in cells.items()]
-        if lost := [cells[at] for at in cells if not (_is_placed(labelled[at]) or at in codes)]:
-            unread_rows.append(unread.describe_row(n, [*filter(_is_text, row), *lost]))
-        for at, cell in enumerate(row):
-            if cell and at not in used:
-                spare.setdefault(at, []).append(cell)
+        labelled = {column: layout.heads[column] | carried_labels for column in cells}
+        body += [(row_number, labelled[column], cell) for column, cell in cells.items()]
+        if unplaced_cells := [
+            cells[column]
+            for column in cells
+            if not (_has_month_and_region(labelled[column]) or column in code_columns)
+        ]:
+            unread_rows.append(
+                unread.describe_row(row_number, [*filter(_is_text, row), *unplaced_cells])
+            )
+        for column, cell in enumerate(row):
+            if cell and column not in used_columns:
+                unused_cells.setdefault(column, []).append(cell)
     headings = dict(enumerate(rows[start - 1]))
-    columns = [unread.describe_column(headings.get(at, ""), cells) for at, cells in spare.items()]
+    columns = [
+        unread.describe_column(headings.get(column, ""), cells)
+        for column, cells in unused_cells.items()
+    ]
     return body, [*unread_rows, *columns]
 
 
-def _is_placed(labels: _Labels) -> bool:
+def _has_month_and_region(labels: _Labels) -> bool:
     return bool(labels.get("month") and labels.get("region"))
 
 
-def _count(row: int, cell: str) -> int | None:
+def _parse_count(row: int, cell: str) -> int | None:
     if _MISSING.fullmatch(cell):
         return None
-    found = _WHOLE.fullmatch(cell)
-    if found is None or len(digits := re.sub(r"\D", "", found[1])) > 9:  # noqa: PLR2004
+    match = _INTEGER.fullmatch(cell)
+    if match is None or len(digits := re.sub(r"\D", "", match[1])) > 9:  # noqa: PLR2004
         raise DomainError("equivalents.unreadable", field="file", row=row, text=cell[:40])
-    return int(digits) + ((found[2] or "0") >= "5")
+    return int(digits) + ((match[2] or "0") >= "5")
 
 
-def _named(key: Key) -> str:
+def _describe_key(key: Key) -> str:
     region, gender, year, month = key
-    whom = GENDERS.get(gender, "alla").lower()
-    return f"{region}, {whom}, {equivalents.months_words(year, [month])}"
+    gender_text = GENDERS.get(gender, "alla").lower()
+    return f"{region}, {gender_text}, {equivalents.format_months(year, [month])}"
 
 
-def _lacks(what: str) -> DomainError:
-    return DomainError("equivalents.lacks", field="file", what=what)
+def _missing_data_error(missing: str) -> DomainError:
+    return DomainError("equivalents.lacks", field="file", what=missing)
 
 
 def _list_ages(rows: _Rows, cells: Sequence[_Cell]) -> list[str]:
     """Return the age spans that the numbers are labelled with, or else those in the title."""
     labelled = [labels["age"] for _, labels, _ in cells if "age" in labels]
-    title = " ".join(cell for row in rows[: _first_row(rows) or 0] for cell in row)
+    title = " ".join(cell for row in rows[: _find_first_data_row(rows) or 0] for cell in row)
     return list(dict.fromkeys(labelled or ("–".join(span) for span in _AGE.findall(title))))
 
 
-def _by_month(cells: Sequence[_Cell], ages: str) -> _Months:
-    found: _Months = {}
-    seen: set[str] = set()
-    for n, labels, cell in cells:
-        seen |= labels.keys()
+def _group_by_month(cells: Sequence[_Cell], ages: str) -> _Months:
+    months: _Months = {}
+    seen_variables: set[str] = set()
+    for row_number, labels, cell in cells:
+        seen_variables |= labels.keys()
         content = labels.get("content", "share")
-        if not _is_placed(labels) or labels.get("age", ages) != ages:
+        if not _has_month_and_region(labels) or labels.get("age", ages) != ages:
             continue
         year, month = map(int, labels["month"].split("-"))
         key = labels["region"], Gender(labels.get("gender", Gender.ALL)), year, month
-        own = found.setdefault(key, {})
-        value = None if content == "share" else _count(n, cell)
-        if own.setdefault(content, value) != value:
-            raise DomainError("equivalents.twice", field="file", what=_named(key), row=n)
-    if "month" not in seen:
+        counts = months.setdefault(key, {})
+        count = None if content == "share" else _parse_count(row_number, cell)
+        if counts.setdefault(content, count) != count:
+            raise DomainError(
+                "equivalents.twice", field="file", what=_describe_key(key), row=row_number
+            )
+    if "month" not in seen_variables:
         raise DomainError("equivalents.no_table", field="file")
-    if not found:
-        raise _lacks("kommunernas namn")
-    return found
+    if not months:
+        raise _missing_data_error("kommunernas namn")
+    return months
 
 
-def _sum(contents: dict[str, int | None]) -> int | None:
+def _total_equivalents(contents: dict[str, int | None]) -> int | None:
     benefits = [value for name in _BENEFITS if (value := contents.get(name)) is not None]
     return contents.get(_SUM, sum(benefits) if len(benefits) == len(_BENEFITS) else None)
 
@@ -276,17 +315,17 @@ def _find_unreported(months: _Months) -> list[Key]:
     ]
 
 
-def _name_first(keys: Sequence[Key]) -> str:
-    return _named(keys[0]) + (f" och {len(keys) - 1} till" if keys[1:] else "")
+def _describe_keys(keys: Sequence[Key]) -> str:
+    return _describe_key(keys[0]) + (f" och {len(keys) - 1} till" if keys[1:] else "")
 
 
 def _describe_gaps(months: _Months, figures: Figures, unreported: Sequence[Key]) -> Iterator[str]:
     explained = {*figures, *unreported}
     if gaps := [key for key in months if key not in explained]:
-        yield f"Filen saknar uppgift för {_name_first(gaps)}."
+        yield f"Filen saknar uppgift för {_describe_keys(gaps)}."
     if unreported:
         yield (
-            f"Ekonomiskt bistånd är 0 för {_name_first(unreported)}. SCB skriver 0 när kommunen "
+            f"Ekonomiskt bistånd är 0 för {_describe_keys(unreported)}. SCB skriver 0 när kommunen "
             "inte har rapporterat. Summan är då för låg, så månaden räknas inte."
         )
     if not any(_ASSISTANCE in counts for counts in months.values()):
@@ -297,7 +336,9 @@ def _describe_gaps(months: _Months, figures: Figures, unreported: Sequence[Key])
         )
 
 
-def read(rows: _Rows, places: Collection[str], preferred_ages: str = USUAL_AGES) -> Understood:
+def parse_scb_table(
+    rows: _Rows, places: Collection[str], preferred_ages: str = DEFAULT_AGES
+) -> ParsedScbFile:
     """Parse the rows of an SCB file; ``places`` are the association's kommuner.
 
     Of several age spans, ``preferred_ages`` is read if it is among them.
@@ -306,26 +347,39 @@ def read(rows: _Rows, places: Collection[str], preferred_ages: str = USUAL_AGES)
         DomainError: on ``file``, naming what is missing or cannot be right.
     """
     rows = [[clean_line(fold_for_search(cell)) for cell in row] for row in rows]
-    cells, left_out = _read_body(rows, places)
+    cells, unread_content = _read_body(rows, places)
     spans = _list_ages(rows, cells)
     ages = spans[0] if spans and preferred_ages not in spans else preferred_ages
-    months = _by_month(cells, ages)
+    months = _group_by_month(cells, ages)
     regions = list(dict.fromkeys(key[0] for key in months))
-    ours, remarks = among(regions, places), []
-    if len(regions) > MOST_REGIONS:
-        if not ours:
-            raise DomainError("equivalents.too_many", field="file", most=MOST_REGIONS)
-        months = {key: own for key, own in months.items() if key[0] in {*ours, NATION}}
+    member_regions, remarks = filter_member_regions(regions, places), []
+    if len(regions) > MAX_REGIONS:
+        if not member_regions:
+            raise DomainError("equivalents.too_many", field="file", most=MAX_REGIONS)
+        months = {
+            key: counts for key, counts in months.items() if key[0] in {*member_regions, NATION}
+        }
         remarks.append(f"Av filens {len(regions)} regioner tas bara era kommuner och riket med.")
-    pairs = {key: (_sum(own), own.get(_INHABITANTS)) for key, own in months.items()}
-    figures = {key: (n, whole) for key, (n, whole) in pairs.items() if n and whole}
+    pairs = {
+        key: (_total_equivalents(counts), counts.get(_INHABITANTS))
+        for key, counts in months.items()
+    }
+    figures = {
+        key: (equivalent_count, whole)
+        for key, (equivalent_count, whole) in pairs.items()
+        if equivalent_count and whole
+    }
     if not figures:
-        counted = any(n for n, _ in pairs.values())
-        raise _lacks("”Folkmängd”" if counted else "”Summa helårsekvivalenter”")
+        has_counts = any(equivalent_count for equivalent_count, _ in pairs.values())
+        raise _missing_data_error("”Folkmängd”" if has_counts else "”Summa helårsekvivalenter”")
     for key, (count, whole) in figures.items():
         if count > whole:
-            said = {"what": _named(key), "count": format_count(count), "whole": format_count(whole)}
-            raise DomainError("equivalents.over_whole", field="file", **said)
+            message_params = {
+                "what": _describe_key(key),
+                "count": format_count(count),
+                "whole": format_count(whole),
+            }
+            raise DomainError("equivalents.over_whole", field="file", **message_params)
     unreported = _find_unreported(months)
     for key in unreported:
         figures.pop(key, None)
@@ -335,5 +389,9 @@ def read(rows: _Rows, places: Collection[str], preferred_ages: str = USUAL_AGES)
     if len(spans) != 1:
         cause = "har flera åldersgrupper" if spans else "anger ingen åldersgrupp"
         remarks.append(f"Filen {cause}. Den läses som {ages} år.")
-    remarks += [f"{one} kommun finns inte i filen." for one in places if not among(regions, [one])]
-    return Understood(figures, tuple(remarks), ages, tuple(left_out))
+    remarks += [
+        f"{place} kommun finns inte i filen."
+        for place in places
+        if not filter_member_regions(regions, [place])
+    ]
+    return ParsedScbFile(figures, tuple(remarks), ages, tuple(unread_content))

@@ -12,15 +12,15 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, editing
 from app.reporting.goals import queries
-from app.reporting.goals.domain import USUAL_AREAS, check_texts, gender, goals
+from app.reporting.goals.domain import DEFAULT_AREAS, gender, goals, require_valid_texts
 from app.reporting.goals.models import GenderMeasure, GoalArea, GoalYear, YearGoal
 
-_note = audit_log.Recorder("social")
+_record_audit = audit_log.Recorder("social")
 R = TypeVar("R", GoalArea, YearGoal)
-LAST_YEAR = "förra"
+START_FROM_LAST_YEAR = "förra"
 
 
-def lock_open(session: Session, plan: GoalYear) -> None:
+def lock_open_year(session: Session, plan: GoalYear) -> None:
     """Lock a year's goals until the commit; raise DomainError if the year is final."""
     session.flush()
     session.refresh(plan, with_for_update=True)
@@ -28,57 +28,65 @@ def lock_open(session: Session, plan: GoalYear) -> None:
         raise DomainError("social.final", year=plan.year)
 
 
-def refuse_twice(name: str, others: Iterable[str], field: str) -> None:
+def require_unique_name(name: str, other_names: Iterable[str], field: str) -> None:
     """Reject a name that already exists, as from a form that is submitted twice."""
-    if name.casefold() in {one.casefold() for one in others}:
+    if name.casefold() in {other.casefold() for other in other_names}:
         raise DomainError("social.twice", field=field)
 
 
-def _put(rows: list[R], row: R, place: int | None) -> None:
+def _move_to_position(rows: list[R], row: R, place: int | None) -> None:
     """Move a row to a 1-based position and renumber the list; None keeps its position."""
-    order = [one for one in rows if one is not row]
-    order.insert(rows.index(row) if place is None else max(place - 1, 0), row)
-    for position, one in enumerate(order):
-        one.position = position
-    rows.sort(key=lambda one: one.position)
+    ordered = [other for other in rows if other is not row]
+    ordered.insert(rows.index(row) if place is None else max(place - 1, 0), row)
+    for position, other in enumerate(ordered):
+        other.position = position
+    rows.sort(key=lambda other: other.position)
 
 
-def begin(session: Session, *, actor: Actor, year: int, start: str) -> GoalYear:
+def start_goal_year(session: Session, *, actor: Actor, year: int, start: str) -> GoalYear:
     """Start a year with default areas, or with an earlier year's goals without results."""
-    plan = queries.plan(session, year) or GoalYear(year=year)
+    plan = queries.find_goal_year(session, year) or GoalYear(year=year)
     if not plan.is_empty:
         raise DomainError("social.begun", year=year)
     plan.areas = []
     session.add(plan)
     session.flush()  # the new areas may have the same names
-    before = queries.last_before(session, year) if start == LAST_YEAR else None
-    if before:
-        plan.areas = [_copy(area) for area in before.areas]
-        plan.measures = [GenderMeasure(name=one.name, source=one.source) for one in before.measures]
-    elif start in USUAL_AREAS:
-        plan.areas = [GoalArea(name=one, position=n) for n, one in enumerate(USUAL_AREAS[start])]
+    previous_year = (
+        queries.find_previous_goal_year(session, year) if start == START_FROM_LAST_YEAR else None
+    )
+    if previous_year:
+        plan.areas = [_copy_area_without_results(area) for area in previous_year.areas]
+        plan.measures = [
+            GenderMeasure(name=measure.name, source=measure.source)
+            for measure in previous_year.measures
+        ]
+    elif start in DEFAULT_AREAS:
+        plan.areas = [
+            GoalArea(name=name, position=position)
+            for position, name in enumerate(DEFAULT_AREAS[start])
+        ]
     else:
         raise DomainError("social.no_start", field="start")
-    source = f" från målen för {before.year}" if before else ""
-    _note(session, actor, plan, "begun", f"började på målen för {year}{source}")
+    source = f" från målen för {previous_year.year}" if previous_year else ""
+    _record_audit(session, actor, plan, "begun", f"började på målen för {year}{source}")
     return plan
 
 
-def _copy(area: GoalArea) -> GoalArea:
+def _copy_area_without_results(area: GoalArea) -> GoalArea:
     copies = [
-        YearGoal(position=one.position, **asdict(replace(one.aim, result="", comment="")))
-        for one in area.goals
+        YearGoal(position=goal.position, **asdict(replace(goal.aim, result="", comment="")))
+        for goal in area.goals
     ]
     return GoalArea(name=area.name, position=area.position, goals=copies)
 
 
 def write_intro(session: Session, *, actor: Actor, plan: GoalYear, version: int, text: str) -> None:
     """Save the introduction of the socialt bokslut."""
-    lock_open(session, plan)
-    check_texts(text=text)
+    lock_open_year(session, plan)
+    require_valid_texts(text=text)
     labels = {"text": "Inledning"}
-    if earlier := editing.save(session, plan, {"text": text}, version=version, labels=labels):
-        _note(session, actor, plan, "written", "skrev i inledningen", **earlier)
+    if changes := editing.save(session, plan, {"text": text}, version=version, labels=labels):
+        _record_audit(session, actor, plan, "written", "skrev i inledningen", **changes)
 
 
 def save_area(
@@ -93,31 +101,33 @@ def save_area(
     place: int | None = None,
 ) -> GoalArea:
     """Add an area, or change its name, prose or place."""
-    lock_open(session, plan)
-    check_texts(name=name, text=text)
-    refuse_twice(name, (one.name for one in plan.areas if one is not area), "name")
-    values, earlier = {"name": name, "text": text}, None
+    lock_open_year(session, plan)
+    require_valid_texts(name=name, text=text)
+    require_unique_name(name, (other.name for other in plan.areas if other is not area), "name")
+    values, changes = {"name": name, "text": text}, None
     verb = "ändrade" if area else "lade till"
     if area:
         labels = {"name": "Namn", "text": "Text"}
-        earlier = editing.save(session, area, values, version=version, labels=labels)
+        changes = editing.save(session, area, values, version=version, labels=labels)
     else:
         area = GoalArea(**values)
         plan.areas.append(area)
-    _put(plan.areas, area, place)
-    replaced = earlier["replaced"] if earlier else []
-    _note(session, actor, plan, "area_saved", f"{verb} målområdet {name}", replaced=replaced)
+    _move_to_position(plan.areas, area, place)
+    replaced = changes["replaced"] if changes else []
+    _record_audit(
+        session, actor, plan, "area_saved", f"{verb} målområdet {name}", replaced=replaced
+    )
     return area
 
 
 def remove_area(session: Session, *, actor: Actor, plan: GoalYear, area: GoalArea) -> None:
     """Remove an area that has no goals."""
-    lock_open(session, plan)
+    lock_open_year(session, plan)
     if area.goals:
         raise DomainError("social.area_in_use")
     plan.areas.remove(area)
-    sentence = f"tog bort målområdet {area.name}"
-    _note(session, actor, plan, "area_removed", sentence, replaced=[("Text", area.text)])
+    message = f"tog bort målområdet {area.name}"
+    _record_audit(session, actor, plan, "area_removed", message, replaced=[("Text", area.text)])
 
 
 def save_goal(
@@ -132,39 +142,48 @@ def save_goal(
     place: int | None = None,
 ) -> YearGoal:
     """Add or edit a goal; an entered result is kept if the measure is of the same kind."""
-    lock_open(session, plan)
-    check_texts(text=aim.text)
-    refuse_twice(aim.text, (one.text for one in plan.goals if one is not goal), "text")
+    lock_open_year(session, plan)
+    require_valid_texts(text=aim.text)
+    require_unique_name(
+        aim.text, (other_goal.text for other_goal in plan.goals if other_goal is not goal), "text"
+    )
     details = {}
     if goal:
-        before = goal.aim
-        alike = before.yardstick.scale is aim.yardstick.scale
-        stays = alike and aim.yardstick.origin == goals.TYPED
-        values = asdict(replace(aim, result=goal.result if stays else "", comment=goal.comment))
+        previous_aim = goal.aim
+        has_same_scale = previous_aim.yardstick.scale is aim.yardstick.scale
+        keeps_result = has_same_scale and aim.yardstick.origin == goals.TYPED
+        values = asdict(
+            replace(aim, result=goal.result if keeps_result else "", comment=goal.comment)
+        )
         if editing.save(session, goal, values, version=version, labels={"text": "Mål"}):
-            said = [before.text, before.indicator, before.target_words, before.result]
-            details["replaced"] = [("Mål", "\n".join(filter(None, said)))]
+            previous_texts = [
+                previous_aim.text,
+                previous_aim.indicator,
+                previous_aim.target_words,
+                previous_aim.result,
+            ]
+            details["replaced"] = [("Mål", "\n".join(filter(None, previous_texts)))]
     verb = "ändrade" if goal else "lade till"
     goal = goal or YearGoal(**asdict(aim))
     if goal not in area.goals:
-        for other in (one for one in plan.areas if goal in one.goals):
+        for other in (other_area for other_area in plan.areas if goal in other_area.goals):
             other.goals.remove(goal)
         area.goals.append(goal)
-    _put(area.goals, goal, place)
-    _note(session, actor, plan, "goal_saved", f"{verb} målet ”{aim.text}”", **details)
+    _move_to_position(area.goals, goal, place)
+    _record_audit(session, actor, plan, "goal_saved", f"{verb} målet ”{aim.text}”", **details)
     return goal
 
 
 def remove_goal(session: Session, *, actor: Actor, plan: GoalYear, goal: YearGoal) -> None:
     """Remove a goal with its result."""
-    lock_open(session, plan)
-    said = "\n".join(filter(None, [goal.aim.target_words, goal.comment]))
+    lock_open_year(session, plan)
+    previous_text = "\n".join(filter(None, [goal.aim.target_words, goal.comment]))
     session.delete(goal)
-    sentence = f"tog bort målet ”{goal.text}”"
-    _note(session, actor, plan, "goal_removed", sentence, replaced=[("Mål", said)])
+    message = f"tog bort målet ”{goal.text}”"
+    _record_audit(session, actor, plan, "goal_removed", message, replaced=[("Mål", previous_text)])
 
 
-def follow_up(
+def save_goal_result(
     session: Session,
     *,
     actor: Actor,
@@ -175,18 +194,20 @@ def follow_up(
     comment: str = "",
 ) -> None:
     """Save a goal's comment, and its result if entered by hand (rules SHARE, GOAL)."""
-    lock_open(session, plan)
-    check_texts(result=result, comment=comment)
-    by_hand = goal.aim.yardstick.origin == goals.TYPED
-    aim = replace(goal.aim, result=result if by_hand else "", comment=comment)
+    lock_open_year(session, plan)
+    require_valid_texts(result=result, comment=comment)
+    is_manual = goal.aim.yardstick.origin == goals.TYPED
+    aim = replace(goal.aim, result=result if is_manual else "", comment=comment)
     sources = queries.Sources(session, plan)
-    found = goals.outcome(aim, {} if by_hand else sources.readings(), sources.least)
-    if found.verdict is GoalVerdict.MISSED and not comment:
+    judged = goals.judge_goal(aim, {} if is_manual else sources.readings(), sources.least)
+    if judged.verdict is GoalVerdict.MISSED and not comment:
         raise DomainError("social.no_comment", field="comment")
     values = {"result": aim.result, "comment": comment}
-    labels = ({"result": "Resultat"} if by_hand else {}) | {"comment": "Kommentar"}
-    if earlier := editing.save(session, goal, values, version=version, labels=labels):
-        _note(session, actor, plan, "followed_up", f"följde upp målet ”{goal.text}”", **earlier)
+    labels = ({"result": "Resultat"} if is_manual else {}) | {"comment": "Kommentar"}
+    if changes := editing.save(session, goal, values, version=version, labels=labels):
+        _record_audit(
+            session, actor, plan, "followed_up", f"följde upp målet ”{goal.text}”", **changes
+        )
 
 
 def save_measure(
@@ -201,20 +222,22 @@ def save_measure(
     numbers: Mapping[str, int | None],
 ) -> GenderMeasure:
     """Add or edit a gender index measure; ``numbers`` apply only to hand-entered sources."""
-    lock_open(session, plan)
-    check_texts(name=name)
-    refuse_twice(name, (one.name for one in plan.measures if one is not measure), "name")
-    pair = gender.typed(source, numbers)
-    values = {one: getattr(pair, one, None) for one in gender.NUMBERS}
+    lock_open_year(session, plan)
+    require_valid_texts(name=name)
+    require_unique_name(
+        name, (other.name for other in plan.measures if other is not measure), "name"
+    )
+    pair = gender.parse_entered_pair(source, numbers)
+    values = {count_field: getattr(pair, count_field, None) for count_field in gender.COUNT_FIELDS}
     values |= {"name": name, "source": source}
     verb, before = "ändrade" if measure else "lade till", {}
     if measure:
-        earlier = editing.save(session, measure, values, version=version, labels={"name": "Mått"})
-        before = earlier["before"] if earlier else {}
+        changes = editing.save(session, measure, values, version=version, labels={"name": "Mått"})
+        before = changes["before"] if changes else {}
     else:
         measure = GenderMeasure(**values)
         plan.measures.append(measure)
-    _note(session, actor, plan, "measure_saved", f"{verb} måttet {name}", before=before)
+    _record_audit(session, actor, plan, "measure_saved", f"{verb} måttet {name}", before=before)
     return measure
 
 
@@ -222,31 +245,37 @@ def remove_measure(
     session: Session, *, actor: Actor, plan: GoalYear, measure: GenderMeasure
 ) -> None:
     """Take a measure out of the gender index."""
-    lock_open(session, plan)
+    lock_open_year(session, plan)
     plan.measures.remove(measure)
-    _note(session, actor, plan, "measure_removed", f"tog bort måttet {measure.name}")
+    _record_audit(session, actor, plan, "measure_removed", f"tog bort måttet {measure.name}")
 
 
 def make_final(session: Session, *, actor: Actor, plan: GoalYear) -> None:
     """Freeze the goals and both documents at once, so that they never disagree (rule GOAL)."""
-    lock_open(session, plan)
+    lock_open_year(session, plan)
     sources = queries.Sources(session, plan)
-    areas = queries.live_areas(sources)
-    outcomes = goals.goals_in(areas)
-    lacks = list(filter(None, map(goals.lack, outcomes))) if outcomes else ["Året har inga mål."]
-    lacks += [one.text for _, one in queries.remarks(sources, areas) if one.stops]
-    if lacks:
-        raise DomainError("social.lacks", lacks=" ".join(lacks))
-    frozen = queries.to_freeze(sources, areas)
+    areas = queries.compute_areas(sources)
+    outcomes = goals.flatten_goals(areas)
+    blockers = (
+        list(filter(None, map(goals.describe_missing_input, outcomes)))
+        if outcomes
+        else ["Året har inga mål."]
+    )
+    blockers += [
+        remark.text for _, remark in queries.list_prose_remarks(sources, areas) if remark.stops
+    ]
+    if blockers:
+        raise DomainError("social.lacks", lacks=" ".join(blockers))
+    frozen = queries.serialize_snapshot(sources, areas)
     plan.frozen, plan.final_at, plan.edition = frozen, clock.now(), plan.edition + 1
-    sentence = f"gjorde styrkortet och det sociala bokslutet för {plan.year} slutliga"
-    _note(session, actor, plan, "made_final", sentence)
+    message = f"gjorde styrkortet och det sociala bokslutet för {plan.year} slutliga"
+    _record_audit(session, actor, plan, "made_final", message)
 
 
-def reopen(session: Session, *, actor: Actor, plan: GoalYear, reason: str) -> None:
+def reopen_year(session: Session, *, actor: Actor, plan: GoalYear, reason: str) -> None:
     """Reopen a final year for changes, which removes its documents from the public page."""
     if plan.final_at is None:
         raise DomainError("social.not_final")
-    check_texts(reason=reason)
+    require_valid_texts(reason=reason)
     plan.frozen, plan.final_at = "", None
-    _note(session, actor, plan, "reopened", f"öppnade målen för {plan.year} igen: {reason}")
+    _record_audit(session, actor, plan, "reopened", f"öppnade målen för {plan.year} igen: {reason}")

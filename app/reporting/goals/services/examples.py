@@ -8,27 +8,33 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log, editing
 from app.reporting.goals import domain, notifications, queries, services
-from app.reporting.goals.domain.examples import MACHINE, PARTS, Event, ExampleState, pointed_out
+from app.reporting.goals.domain.examples import (
+    MACHINE,
+    PARTS,
+    Event,
+    ExampleState,
+    find_identifying_words,
+)
 from app.reporting.goals.models import GoodExample
 
-_note = audit_log.Recorder("example")
+_record_audit = audit_log.Recorder("example")
 
 
-def _advance(
-    session: Session, actor: Actor, example: GoodExample, event: Event, sentence: str
+def _transition_example(
+    session: Session, actor: Actor, example: GoodExample, event: Event, message: str
 ) -> None:
     is_writer = actor.person_id in example.access.writers
-    audit_log.Transitioner(MACHINE)(session, actor, example, event, sentence, is_writer)
+    audit_log.Transitioner(MACHINE)(session, actor, example, event, message, is_writer)
 
 
-def _refuse_frozen(session: Session, example: GoodExample) -> None:
+def _require_not_in_final_year(session: Session, example: GoodExample) -> None:
     """Reject changes to an approved example that a final socialt bokslut shows."""
-    plan = queries.plan(session, example.year)
+    plan = queries.find_goal_year(session, example.year)
     if plan and example.state is ExampleState.PASSED:
-        services.lock_open(session, plan)
+        services.lock_open_year(session, plan)
 
 
-def write(
+def save_example(
     session: Session,
     *,
     actor: Actor,
@@ -38,37 +44,41 @@ def write(
     version: int = 0,
 ) -> GoodExample:
     """Create or edit a good example; an edited one must be approved again."""
-    domain.check_texts(**texts)
-    others = (one.heading for one in queries.examples(session, year) if one is not example)
-    services.refuse_twice(texts["heading"], others, "heading")
+    domain.require_valid_texts(**texts)
+    other_headings = (
+        other.heading for other in queries.list_examples(session, year) if other is not example
+    )
+    services.require_unique_name(texts["heading"], other_headings, "heading")
     if example is None:
-        me = actor.person_id
-        example = GoodExample(year=year, written_by_id=me, changed_by_id=me, **texts)
+        person_id = actor.person_id
+        example = GoodExample(year=year, written_by_id=person_id, changed_by_id=person_id, **texts)
         session.add(example)
-        _note(session, actor, example, "written", f"skrev ett gott exempel för {year}")
+        _record_audit(session, actor, example, "written", f"skrev ett gott exempel för {year}")
     elif texts != example.texts:
-        _refuse_frozen(session, example)
+        _require_not_in_final_year(session, example)
         editing.save(session, example, texts, version=version, labels=PARTS)
-        _advance(session, actor, example, Event.CHANGE, "ändrade exemplet")
+        _transition_example(session, actor, example, Event.CHANGE, "ändrade exemplet")
         example.changed_by_id, example.read_by_id = actor.person_id, None
         example.remark = ""
     return example
 
 
-def ask(session: Session, *, actor: Actor, example: GoodExample, chair: bool = False) -> None:
+def request_review(
+    session: Session, *, actor: Actor, example: GoodExample, chair: bool = False
+) -> None:
     """Ask a colleague to review an example, or the chair if requested or nobody else can."""
-    chair = chair or not queries.readers(session, example, chair=False)
-    if not (readers := queries.readers(session, example, chair=chair)):
+    chair = chair or not queries.list_eligible_readers(session, example, chair=False)
+    if not (readers := queries.list_eligible_readers(session, example, chair=chair)):
         raise DomainError("example.nobody")
     if example.state is ExampleState.ASKED and example.asks_chair is chair:
         return
-    whom = "ordföranden" if chair else "en kollega"
-    _advance(session, actor, example, Event.ASK, f"bad {whom} läsa exemplet")
+    reviewer_text = "ordföranden" if chair else "en kollega"
+    _transition_example(session, actor, example, Event.ASK, f"bad {reviewer_text} läsa exemplet")
     example.asks_chair = chair
     notifications.queue_review_request(session, actor, example, readers)
 
 
-def answer(
+def record_review(
     session: Session,
     *,
     actor: Actor,
@@ -80,22 +90,26 @@ def answer(
     """Record the answer to "Kan någon kännas igen?" for the exact text read (rule ANON)."""
     if version != example.version_id:
         raise DomainError("example.changed")
-    domain.check_texts(remark=remark)
+    domain.require_valid_texts(remark=remark)
     if recognisable and not remark:
         raise DomainError("example.say_what", field="remark")
-    if not remark and pointed_out(example.texts, queries.places(session)):
+    if not remark and find_identifying_words(example.texts, queries.list_kommun_names(session)):
         raise DomainError("example.say_why", field="remark")
     example.read_by_id, example.remark = actor.person_id, remark
     if recognisable:
-        _advance(session, actor, example, Event.RETURN, "svarade att någon kan kännas igen")
+        _transition_example(
+            session, actor, example, Event.RETURN, "svarade att någon kan kännas igen"
+        )
         notifications.queue_example_returned(session, actor, example)
     else:
-        _advance(session, actor, example, Event.PASS, "svarade att ingen kan kännas igen")
+        _transition_example(
+            session, actor, example, Event.PASS, "svarade att ingen kan kännas igen"
+        )
 
 
-def remove(session: Session, *, actor: Actor, example: GoodExample) -> None:
+def remove_example(session: Session, *, actor: Actor, example: GoodExample) -> None:
     """Delete a good example permanently."""
-    _refuse_frozen(session, example)
-    sentence = f"tog bort ett gott exempel för {example.year}"
-    _note(session, actor, example, "removed", sentence, gone=True)
+    _require_not_in_final_year(session, example)
+    message = f"tog bort ett gott exempel för {example.year}"
+    _record_audit(session, actor, example, "removed", message, gone=True)
     session.delete(example)

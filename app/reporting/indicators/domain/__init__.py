@@ -12,7 +12,7 @@ from app.kernel.core.hooks import PanelLink
 SEE_RESULTS = permission("indicators.see", is_office, is_board, is_auditor)
 EDIT_RESULTS = permission("indicators.edit", is_office)
 
-FEWEST = 3  # answers; not even the office sees a smaller group
+MIN_ANSWERS = 3  # answers; not even the office sees a smaller group
 YEARS = range(2000, 2101)
 # The parts of the report that can be made public.
 OVERVIEW, DETAILS, COMMENTS = "indikatorer", "indikatorer.delar", "indikatorer.kommentarer"

@@ -6,16 +6,16 @@ from dataclasses import dataclass
 from itertools import accumulate, chain, repeat
 
 from app.funding.figures.domain import Gender
-from app.reporting.indicators.domain.entries import ASKS, Source
+from app.reporting.indicators.domain.entries import NATIONAL_QUESTIONS, Source
 
 YEAR = re.compile(r"\b20\d\d\b")
-OPTIONS = {word.lower() for ask in ASKS.values() for word in ask.answers}
+ANSWER_WORDS = {word.lower() for ask in NATIONAL_QUESTIONS.values() for word in ask.answers}
 _GENDERS = {
     Gender.NOT_STATED: r"uppgivet|okänt|annat|övriga",
     Gender.WOMEN: r"kvinn|^kv?$",
     Gender.MEN: r"\bmän|^man$|^m$",
 }
-_NAMING = {
+_LABEL_ROLES = {
     "indicator": r"^(?:indikator|ind\b|nr\b|nummer)",
     "group": r"^\w*(?:grupp|respondent)\w*$",
     "initiative": r"^insats$",
@@ -30,11 +30,11 @@ _ROLES = {
     "part": r"andel|%|procent|positiv|\bja\b|resultat|nyckeltal|"
     r"värde|total|alla|samtliga|utfall|20\d\d",
 }
-_WHOSE = {
+_SOURCE_PATTERNS = {
     Source.NATIONAL: r"\brik|nationell|landet|sverige",
     Source.OWN: r"förbund|\bege[nt]|\begna|lokal",
 }
-_LONGEST = 80  # characters of a heading
+_MAX_HEADING_LENGTH = 80  # characters of a heading
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,59 +51,71 @@ class Column:
     @property
     def has_figures(self) -> bool:
         """Whether the column holds figures rather than labels."""
-        return self.role not in _NAMING
+        return self.role not in _LABEL_ROLES
 
-    def numbers(self, cell: str) -> bool:
+    def is_question_number(self, cell: str) -> bool:
         """Return whether a cell is a question number, which reports use for the indicator's."""
         return cell.isdecimal() and self.heading.lower().startswith("fråg")
 
 
-def gender_in(words: str) -> Gender:
+def detect_gender(text: str) -> Gender:
     """Return the gender that a text names, or ``Gender.ALL``."""
-    return next((key for key, one in _GENDERS.items() if re.search(one, words)), Gender.ALL)
+    return next((key for key, pattern in _GENDERS.items() if re.search(pattern, text)), Gender.ALL)
 
 
-def under(above: Sequence[str], row: Sequence[str]) -> list[str]:
+def merge_heading_rows(above: Sequence[str], row: Sequence[str]) -> list[str]:
     """Merge two heading rows into one; a merged cell spans the empty cells after it."""
-    spread: Iterable[str] = accumulate(above, lambda before, one: one or before)
+    spread: Iterable[str] = accumulate(above, lambda previous, cell: cell or previous)
     last = next(filter(None, reversed(above)), "")
-    over = chain(spread, repeat(last))
-    return [f"{one} {own}".strip() for own, one in zip(row, over, strict=False)]
+    upper_cells = chain(spread, repeat(last))
+    return [f"{upper} {lower}".strip() for lower, upper in zip(row, upper_cells, strict=False)]
 
 
-def columns_of(row: Sequence[str]) -> list[Column]:
+def parse_heading_row(row: Sequence[str]) -> list[Column]:
     """Parse a row of headings into columns; empty if it is another kind of row."""
-    found: list[Column] = []
-    for at, heading in enumerate(row):
-        found += filter(None, [_column(at, heading, found[-1] if found else Column(0, "", ""))])
-    is_heading = any(one.at and one.has_figures for one in found)
-    return found if is_heading and max(map(len, row)) <= _LONGEST else []
+    columns: list[Column] = []
+    for index, heading in enumerate(row):
+        columns += filter(
+            None, [_parse_heading(index, heading, columns[-1] if columns else Column(0, "", ""))]
+        )
+    is_heading = any(column.at and column.has_figures for column in columns)
+    return columns if is_heading and max(map(len, row)) <= _MAX_HEADING_LENGTH else []
 
 
-def _column(at: int, heading: str, before: Column) -> Column | None:
-    words = heading.lower()
-    naming = next((role for role, one in _NAMING.items() if re.search(one, words)), "")
-    if naming or words in OPTIONS:
-        return Column(at, heading, naming or words)
-    gender = gender_in(words)
-    whose = next((key for key, one in _WHOSE.items() if re.search(one, words)), None)
-    role = next((role for role, one in _ROLES.items() if re.search(one, words)), "")
-    if "?" in words or not (role or whose or gender is not Gender.ALL):
+def _parse_heading(index: int, heading: str, previous: Column) -> Column | None:
+    text = heading.lower()
+    label_role = next(
+        (role for role, pattern in _LABEL_ROLES.items() if re.search(pattern, text)), ""
+    )
+    if label_role or text in ANSWER_WORDS:
+        return Column(index, heading, label_role or text)
+    gender = detect_gender(text)
+    source = next(
+        (key for key, pattern in _SOURCE_PATTERNS.items() if re.search(pattern, text)), None
+    )
+    role = next((role for role, pattern in _ROLES.items() if re.search(pattern, text)), "")
+    if "?" in text or not (role or source or gender is not Gender.ALL):
         return None
-    year = next(iter(re.findall(rf"{YEAR.pattern}|föregående|förra|fjol", words)), "")
+    year = next(iter(re.findall(rf"{YEAR.pattern}|föregående|förra|fjol", text)), "")
     if gender is not Gender.ALL:  # "Varav kvinnor" is of what stands before it
-        whose, year = whose or before.whose, year or before.year
-    return Column(at, heading, role or "part", gender, whose, year)
+        source, year = source or previous.whose, year or previous.year
+    return Column(index, heading, role or "part", gender, source, year)
 
 
-def ours(columns: Sequence[Column], source: Source, year: int) -> list[Column]:
+def select_relevant_columns(columns: Sequence[Column], source: Source, year: int) -> list[Column]:
     """Return the columns to read, skipping other years, the other source and duplicates."""
-    totals = {one.whose for one in columns if one.has_figures and one.gender is Gender.ALL}
+    total_sources = {
+        column.whose for column in columns if column.has_figures and column.gender is Gender.ALL
+    }
     # Beside a column that is called riket's, those that are called nothing are the association's.
-    unnamed = source is Source.OWN or Source.NATIONAL not in totals or totals == {Source.NATIONAL}
-    kept: dict[tuple[str, Gender], Column] = {}
-    for one in columns:
-        of_source = one.whose is source or (one.whose is None and unnamed)
-        if of_source and one.year in {"", str(year)} and one.has_figures:
-            kept.setdefault((one.role, one.gender), one)
-    return [one for one in columns if one in kept.values() or not one.has_figures]
+    accepts_unnamed = (
+        source is Source.OWN
+        or Source.NATIONAL not in total_sources
+        or total_sources == {Source.NATIONAL}
+    )
+    selected: dict[tuple[str, Gender], Column] = {}
+    for column in columns:
+        matches_source = column.whose is source or (column.whose is None and accepts_unnamed)
+        if matches_source and column.year in {"", str(year)} and column.has_figures:
+            selected.setdefault((column.role, column.gender), column)
+    return [column for column in columns if column in selected.values() or not column.has_figures]

@@ -10,10 +10,12 @@ from app.kernel.core.money import NBSP
 from app.reporting.indicators.domain import Ask, Share
 from app.reporting.surveys.domain import AskedQuestion, catalogue
 
-GROUP_WORDS = {one.key: one.name for one in catalogue.GROUPS}
-BY_GENDER = {one.key for one in catalogue.GROUPS if one.asks_gender}
-RESPONSES = "svar."  # with a group's key after it: how many answered, of those who were asked
-ALL_OF_IT = 100
+GROUP_LABELS = {group.key: group.name for group in catalogue.GROUPS}
+GROUPS_WITH_GENDER = {group.key for group in catalogue.GROUPS if group.asks_gender}
+RESPONSES_PREFIX = (
+    "svar."  # with a group's key after it: how many answered, of those who were asked
+)
+HUNDRED_PER_CENT = 100
 
 
 class Source(StrEnum):
@@ -23,12 +25,12 @@ class Source(StrEnum):
     NATIONAL = "national"
 
 
-def ask_of(question: AskedQuestion, group_word: str) -> Ask:
+def to_result_question(question: AskedQuestion, group_label: str) -> Ask:
     """Convert a survey's question to the form that results use."""
     return Ask(
         question.key,
         question.group,
-        group_word,
+        group_label,
         question.text,
         question.indicator,
         question.answers,
@@ -44,11 +46,17 @@ REGISTER = Ask(
     catalogue.REGISTER_STUDY,
     positive=1,
 )
-ASKS = {one.key: ask_of(one, GROUP_WORDS[one.group]) for one in catalogue.QUESTIONS}
-ASKS[REGISTER.key] = REGISTER
-LABELS = {RESPONSES + key: f"{word}: svarsfrekvens" for key, word in GROUP_WORDS.items()} | {
-    key: f"Indikator {one.indicator}, {one.group_word.lower()}: {one.text}"
-    for key, one in ASKS.items()
+NATIONAL_QUESTIONS = {
+    question.key: to_result_question(question, GROUP_LABELS[question.group])
+    for question in catalogue.QUESTIONS
+}
+NATIONAL_QUESTIONS[REGISTER.key] = REGISTER
+LABELS = {
+    RESPONSES_PREFIX + key: f"{group_label}: svarsfrekvens"
+    for key, group_label in GROUP_LABELS.items()
+} | {
+    key: f"Indikator {question.indicator}, {question.group_word.lower()}: {question.text}"
+    for key, question in NATIONAL_QUESTIONS.items()
 }
 
 
@@ -70,34 +78,34 @@ class FigureEntry:
     @property
     def is_responses(self) -> bool:
         """Whether the entry is a response rate rather than a question's result."""
-        return self.key.startswith(RESPONSES)
+        return self.key.startswith(RESPONSES_PREFIX)
 
     @property
     def pairs(self) -> dict[Gender, tuple[int, int | None]]:
         """The (part, whole) of the total and of each gender that is given."""
-        every = {
+        all_pairs = {
             Gender.ALL: (self.part, self.whole),
             Gender.WOMEN: (self.women_part, self.women_whole),
             Gender.MEN: (self.men_part, self.men_whole),
         }
-        return {key: (part, whole) for key, (part, whole) in every.items() if part is not None}
+        return {key: (part, whole) for key, (part, whole) in all_pairs.items() if part is not None}
 
     @property
     def shares(self) -> dict[Gender, Share]:
         """The association's own counts, split into women, men and not stated."""
-        found = {
+        by_gender = {
             gender: Share(part, part if self.is_responses else whole or 0)
             for gender, (part, whole) in self.pairs.items()
         }
-        everybody, stated = found.pop(Gender.ALL), sum(found.values(), Share())
+        everybody, stated = by_gender.pop(Gender.ALL), sum(by_gender.values(), Share())
         rest = Share(everybody.part - stated.part, everybody.whole - stated.whole)
-        return found | {Gender.NOT_STATED: rest}
+        return by_gender | {Gender.NOT_STATED: rest}
 
     def words(self, source: Source, gender: Gender) -> str:
         """Format one gender's figure as it would be typed."""
         part, whole = self.pairs.get(gender, ("", None))
         if part != "" and source is Source.NATIONAL:
-            return per_cent(part)
+            return format_per_cent(part)
         return f"{part} av {whole}" if whole else str(part)
 
 
@@ -106,23 +114,23 @@ def fingerprint(stored: Mapping[str, FigureEntry], keys: Iterable[str]) -> str:
     return hashlib.sha256(repr([stored.get(key) for key in sorted(keys)]).encode()).hexdigest()
 
 
-def per_cent(value: object) -> str:
+def format_per_cent(percentage: object) -> str:
     """Write "87 %"."""
-    return f"{value}{NBSP}%"
+    return f"{percentage}{NBSP}%"
 
 
-def impossible(entry: FigureEntry, source: Source) -> str:
+def describe_impossible_entry(entry: FigureEntry, source: Source) -> str:
     """Return why an entry cannot be true, or "" (rule SHARE)."""
-    return next(_faults(entry, source), "")
+    return next(_iter_entry_errors(entry, source), "")
 
 
-def _faults(entry: FigureEntry, source: Source) -> Iterator[str]:
+def _iter_entry_errors(entry: FigureEntry, source: Source) -> Iterator[str]:
     if entry.key not in LABELS:
         yield "Frågan finns inte bland de nationella indikatorerna."
     for part, whole in entry.pairs.values():
         if source is Source.NATIONAL:
-            if not 0 <= part <= ALL_OF_IT:
-                yield f"{per_cent(part)} kan inte stämma. En andel är mellan 0 och 100 procent."
+            if not 0 <= part <= HUNDRED_PER_CENT:
+                yield f"{format_per_cent(part)} kan inte stämma. En andel är mellan 0 och 100 procent."
         elif part < 0:
             yield f"{part} kan inte stämma. Ett antal är aldrig mindre än noll."
         elif whole is not None and part > whole:
@@ -132,23 +140,33 @@ def _faults(entry: FigureEntry, source: Source) -> Iterator[str]:
     rest = entry.shares[Gender.NOT_STATED]
     if source is Source.OWN and not 0 <= rest.part <= rest.whole:
         everybody, women, men = (
-            entry.words(source, one) or "0" for one in (Gender.ALL, Gender.WOMEN, Gender.MEN)
+            entry.words(source, each_gender) or "0"
+            for each_gender in (Gender.ALL, Gender.WOMEN, Gender.MEN)
         )
         yield f"Kvinnor ({women}) och män ({men}) är tillsammans fler än alla ({everybody})."
 
 
-def outside(everybody: int, women: int | None, men: int | None) -> str:
+def describe_total_outside_genders(everybody: int, women: int | None, men: int | None) -> str:
     """Return a warning if the total lies outside both women's and men's results, or ""."""
     if women is None or men is None or min(women, men) <= everybody <= max(women, men):
         return ""
     return (
-        f"Alla ({per_cent(everybody)}) ligger utanför både kvinnor ({per_cent(women)}) och män "
-        f"({per_cent(men)}). Det går bara om de som inte anger kön svarar mycket annorlunda."
+        f"Alla ({format_per_cent(everybody)}) ligger utanför både kvinnor "
+        f"({format_per_cent(women)}) och män "
+        f"({format_per_cent(men)}). Det går bara om de som inte anger kön svarar mycket annorlunda."
     )
 
 
-def parts_giving(share: int, whole: int) -> list[int]:
+def list_counts_for_percentage(share: int, whole: int) -> list[int]:
     """Return the counts out of ``whole`` that give a percentage, rounded or else truncated."""
-    near = range(max(0, (share - 1) * whole // 100), min(whole, (share + 1) * whole // 100) + 1)
-    rounded = [part for part in near[:ALL_OF_IT] if display.compute_percent(part, whole) == share]
-    return rounded or [part for part in near[:ALL_OF_IT] if 100 * part // whole == share]
+    candidates = range(
+        max(0, (share - 1) * whole // 100), min(whole, (share + 1) * whole // 100) + 1
+    )
+    rounded = [
+        part
+        for part in candidates[:HUNDRED_PER_CENT]
+        if display.compute_percent(part, whole) == share
+    ]
+    return rounded or [
+        part for part in candidates[:HUNDRED_PER_CENT] if 100 * part // whole == share
+    ]

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from app.funding.figures.domain import Gender
 from app.funding.figures.domain.display import hide_small_groups, is_small, is_unanimous
-from app.reporting.indicators.domain import FEWEST, Share
+from app.reporting.indicators.domain import MIN_ANSWERS, Share
 
 
 class Origin(NamedTuple):
@@ -23,23 +23,31 @@ Grid = Mapping[tuple[Origin, Gender], int]
 _TOGETHER = "hidden"  # hidden margins can be worked out as one, from the whole
 
 
-def hidden(grid: Grid, least: int, already: Collection[Margin] = ()) -> set[Margin]:
+def find_hidden_margins(
+    grid: Grid, min_group_size: int, already_hidden: Collection[Margin] = ()
+) -> set[Margin]:
     """Return the margins to hide, including those already hidden or hidden from the office."""
     grid = {cell: answers for cell, answers in grid.items() if answers}
-    from_office = _hidden(grid, FEWEST, already)
-    return from_office if least == FEWEST else _hidden(grid, least, from_office)
+    hidden_from_office = _hide_small_margins(grid, MIN_ANSWERS, already_hidden)
+    return (
+        hidden_from_office
+        if min_group_size == MIN_ANSWERS
+        else _hide_small_margins(grid, min_group_size, hidden_from_office)
+    )
 
 
 def sum_margins(cells: Mapping[tuple[Origin, Gender], Share]) -> dict[Margin, Share]:
     sums: dict[Margin, Share] = {}
-    for (place, gender), share in cells.items():
-        for margin in (Gender.ALL, gender, place):
+    for (origin, gender), share in cells.items():
+        for margin in (Gender.ALL, gender, origin):
             sums[margin] = sums[margin] + share if margin in sums else share
     return sums
 
 
 def hide_unanimous(
-    cells: Mapping[tuple[Origin, Gender], Share], least: int, already: Collection[Margin] = ()
+    cells: Mapping[tuple[Origin, Gender], Share],
+    min_group_size: int,
+    already_hidden: Collection[Margin] = (),
 ) -> set[Margin]:
     """Return the margins to hide for small groups, and those that reveal every answer.
 
@@ -47,12 +55,14 @@ def hide_unanimous(
     """
     grid, sums = {cell: share.whole for cell, share in cells.items()}, sum_margins(cells)
 
-    def tells(share: Share) -> bool:
-        return is_unanimous(share.part, share.whole, least)
+    def reveals_answers(share: Share) -> bool:
+        return is_unanimous(share.part, share.whole, min_group_size)
 
     everybody = sums.get(Gender.ALL, Share())
-    if everybody.part == everybody.whole and not tells(everybody):  # its parts add nothing to it
-        return hidden(grid, least, already)
+    if everybody.part == everybody.whole and not reveals_answers(
+        everybody
+    ):  # its parts add nothing to it
+        return find_hidden_margins(grid, min_group_size, already_hidden)
     sides = [
         [
             margin
@@ -61,44 +71,59 @@ def hide_unanimous(
         ]
         for kind in (Origin, Gender)
     ]
-    gone = {*already, *(margin for margin, share in sums.items() if tells(share))}
-    while Gender.ALL not in (gone := hidden(grid, least, gone)):
-        rests = (
+    hidden_margins = {
+        *already_hidden,
+        *(margin for margin, share in sums.items() if reveals_answers(share)),
+    }
+    while Gender.ALL not in (
+        hidden_margins := find_hidden_margins(grid, min_group_size, hidden_margins)
+    ):
+        revealing_sides = (
             side
             for side in sides
-            if tells(sum((sums[margin] for margin in side if margin in gone), Share()))
+            if reveals_answers(
+                sum((sums[margin] for margin in side if margin in hidden_margins), Share())
+            )
         )
-        side = next(rests, None)
+        side = next(revealing_sides, None)
         if side is None:
             break
-        shown = [margin for margin in side if margin not in gone]
-        gone.add(min(shown, key=lambda margin: sums[margin].whole, default=Gender.ALL))
-    return gone
+        visible = [margin for margin in side if margin not in hidden_margins]
+        hidden_margins.add(min(visible, key=lambda margin: sums[margin].whole, default=Gender.ALL))
+    return hidden_margins
 
 
-def _hidden(grid: Grid, least: int, already: Collection[Margin]) -> set[Margin]:
+def _hide_small_margins(
+    grid: Grid, min_group_size: int, already_hidden: Collection[Margin]
+) -> set[Margin]:
     sizes: dict[Margin, int] = {Gender.ALL: sum(grid.values())}
-    for (place, gender), answers in grid.items():
-        sizes[place] = sizes.get(place, 0) + answers
+    for (origin, gender), answers in grid.items():
+        sizes[origin] = sizes.get(origin, 0) + answers
         if gender != Gender.ALL:
             sizes[gender] = sizes.get(gender, 0) + answers
-    for margin in already:
+    for margin in already_hidden:
         sizes.setdefault(margin, 0)
-    places: list[Margin] = [one for one in sizes if isinstance(one, Origin)]
+    origins: list[Margin] = [candidate for candidate in sizes if isinstance(candidate, Origin)]
     genders: list[Margin] = [
         margin for margin in sizes if margin != Gender.ALL and not isinstance(margin, Origin)
     ]
-    sums = [(Gender.ALL, genders), (Gender.ALL, places)]
-    gone = set(already)
+    sums = [(Gender.ALL, genders), (Gender.ALL, origins)]
+    hidden_margins = set(already_hidden)
     while True:
-        gone = {key for key, n in hide_small_groups(sizes, sums, least, gone).items() if n is None}
-        shown = [place for place in places if place not in gone]
-        if not shown or not _cross(grid, gone, least):
-            return gone
-        gone.add(min(shown, key=sizes.__getitem__))
+        hidden_margins = {
+            key
+            for key, size in hide_small_groups(sizes, sums, min_group_size, hidden_margins).items()
+            if size is None
+        }
+        visible = [origin for origin in origins if origin not in hidden_margins]
+        if not visible or not _cross_reveals_small_group(grid, hidden_margins, min_group_size):
+            return hidden_margins
+        hidden_margins.add(min(visible, key=sizes.__getitem__))
 
 
-def _cross(grid: Grid, gone: Collection[Margin], least: int) -> bool:
+def _cross_reveals_small_group(
+    grid: Grid, hidden_margins: Collection[Margin], min_group_size: int
+) -> bool:
     """Return whether subtracting genders from initiatives leaves a small group.
 
     Where an initiative has all the women and one man, its result less theirs is his answer.
@@ -106,13 +131,15 @@ def _cross(grid: Grid, gone: Collection[Margin], least: int) -> bool:
     rows: defaultdict[Margin | str, defaultdict[Margin | str, int]] = defaultdict(
         lambda: defaultdict(int)
     )
-    for (place, gender), answers in grid.items():
-        row = rows[_TOGETHER if place in gone else place]
-        row[_TOGETHER if gender in gone else gender] += answers
+    for (origin, gender), answers in grid.items():
+        row = rows[_TOGETHER if origin in hidden_margins else origin]
+        row[_TOGETHER if gender in hidden_margins else gender] += answers
     columns = {column for row in rows.values() for column in row}
     totals = [(row, sum(row.values())) for row in rows.values()]
     # There are at most three columns, so any part of them is one column or all but one.
     return any(
-        is_small(sum(min(row[column], total - row[column]) for row, total in totals), least)
+        is_small(
+            sum(min(row[column], total - row[column]) for row, total in totals), min_group_size
+        )
         for column in columns
     )

@@ -14,22 +14,22 @@ from app.kernel.text.rich_text import RichText, has_own_blocks
 from app.kernel.text.swedish import join_words, pluralize
 from app.reporting.indicators.domain import Ask, KeyFigure, Share, entries
 from app.reporting.indicators.domain.hiding import Margin, Origin
-from app.reporting.indicators.domain.results import Results, Trend, Turnout, trend
+from app.reporting.indicators.domain.results import Results, Trend, Turnout, compute_trend
 from app.reporting.surveys.domain.catalogue import INDICATORS, SOURCE
 
 SUMMARY, OWN = "sammanfattning", "egna"  # the keys of chapters, beside the indicators' numbers
-_QUESTION = "indikator-"  # how the key of a question's table begins
+_QUESTION_KEY_PREFIX = "indikator-"  # how the key of a question's table begins
 _NONE = Cell("–")
 _ARROWS = {Trend.UP: f"↑{NBSP}Högre", Trend.DOWN: f"↓{NBSP}Lägre"}
 _FEW_LEFT_OUT = "En insats får en egen rad bara när den inte röjer en liten grupp."
 _LEFT_OUT = "Några få svar som kom in för sig räknas inte in, eftersom de skulle gå att läsa ut."
-_COUNTED = (
+_METHOD_TEXT = (
     "Andelen är de som har valt något av frågans högsta svar, av alla som har besvarat frågan. En "
     "pil visas när skillnaden är större än två procentenheter och större än ett enda svar väger: "
     "med 11 svar väger en person 9 procentenheter. En fråga jämförs bara med samma fråga, ställd "
     "på samma sätt."
 )
-_QUOTED = (
+_SOURCE_TEXT = (
     f"De nationella indikatorerna är {len(INDICATORS)}. Den elfte är en registerstudie, de övriga "
     f"mäts med enkäter. Källa: {SOURCE}."
 )
@@ -41,43 +41,53 @@ def chapter_key(ask: Ask) -> str:
     return str(ask.indicator or OWN)
 
 
-def heading(key: str) -> str:
+def chapter_heading(key: str) -> str:
     return {SUMMARY: "Sammanfattning", OWN: "Förbundets egna frågor"}.get(key, f"Indikator {key}")
 
 
-def _share(value: int | None) -> Cell:
-    return _NONE if value is None else Cell(entries.per_cent(value), value, Unit.PER_CENT)
+def _per_cent_cell(percentage: int | None) -> Cell:
+    return (
+        _NONE
+        if percentage is None
+        else Cell(entries.format_per_cent(percentage), percentage, Unit.PER_CENT)
+    )
 
 
-def _result(among: Mapping[Margin, Share | None], margin: Margin) -> tuple[Cell, Cell]:
+def _build_result_cells(shares: Mapping[Margin, Share | None], margin: Margin) -> tuple[Cell, Cell]:
     """Return the cells for a percentage and the counts that it rests on (rule SHARE)."""
-    share = among.get(margin)
+    share = shares.get(margin)
     if share is None:
-        return (Cell(HIDDEN), Cell(HIDDEN)) if margin in among else (_NONE, _NONE)
-    of = f"{format_count(share.part)} av {format_count(share.whole)}".replace(" ", NBSP)
-    return _share(share.percent), Cell(of)
+        return (Cell(HIDDEN), Cell(HIDDEN)) if margin in shares else (_NONE, _NONE)
+    counts_text = f"{format_count(share.part)} av {format_count(share.whole)}".replace(" ", NBSP)
+    return _per_cent_cell(share.percent), Cell(counts_text)
 
 
-def _combine(among: Mapping[Margin, Share | None], margin: Margin) -> Cell:
+def _build_combined_cell(shares: Mapping[Margin, Share | None], margin: Margin) -> Cell:
     """Return per cent and the answers that it rests on in one cell, on two lines."""
-    share, answers = _result(among, margin)
+    share, answers = _build_result_cells(shares, margin)
     return share if share.value is None else replace(share, text=f"{share.text}\n{answers.text}")
 
 
-def _number_question(ask: Ask) -> str:
+def _format_numbered_question(ask: Ask) -> str:
     return ". ".join(filter(None, [str(ask.indicator or ""), ask.text]))
 
 
-def _arrow(now: Share | None, other: Share | int | None, same: str) -> Cell:
-    return _NONE if now is None or other is None else Cell(_ARROWS.get(trend(now, other), same))
+def _trend_cell(current: Share | None, other: Share | int | None, unchanged_label: str) -> Cell:
+    return (
+        _NONE
+        if current is None or other is None
+        else Cell(_ARROWS.get(compute_trend(current, other), unchanged_label))
+    )
 
 
-def _margins(figure: KeyFigure | None) -> dict[Margin, Share | None]:
-    places = {Origin(name): share for name, share in figure.initiatives.items()} if figure else {}
-    return dict([*(figure.genders.items() if figure else ()), *places.items()])
+def _map_shares_by_margin(figure: KeyFigure | None) -> dict[Margin, Share | None]:
+    by_initiative = (
+        {Origin(name): share for name, share in figure.initiatives.items()} if figure else {}
+    )
+    return dict([*(figure.genders.items() if figure else ()), *by_initiative.items()])
 
 
-def _label(margin: Margin) -> str:
+def _margin_label(margin: Margin) -> str:
     return margin.name if isinstance(margin, Origin) else GENDERS.get(margin, "Alla")
 
 
@@ -94,7 +104,7 @@ class Report:
         """The title of each chapter after the summary, by key."""
         return {
             chapter_key(ask): INDICATORS.get(ask.indicator or 0, "")
-            for ask in (one.ask for one in self.now.answered)
+            for ask in (figure.ask for figure in self.now.answered)
         }
 
     @property
@@ -105,8 +115,10 @@ class Report:
     def chapters(self) -> list[Chapter]:
         """Return the whole report."""
         details = [replace(self.chapter(key), level=2) for key in self.titles]
-        under = [Chapter("Resultat per indikator")] if details else []
-        return [] if self.is_empty else [*self.overview(), *under, *details, self.method()]
+        details_heading = [Chapter("Resultat per indikator")] if details else []
+        return (
+            [] if self.is_empty else [*self.overview(), *details_heading, *details, self.method()]
+        )
 
     def build_annex(self) -> list[Chapter]:
         """Return the report for an årsredovisning: each result once, and none that is hidden."""
@@ -117,12 +129,21 @@ class Report:
         if tables := tuple(self._build_breakdowns()):
             chapters.append(Chapter("Resultat per kön och insats", tables))
         unscaled = [figure for figure in self.now.answered if not figure.ask.positive]
-        if spreads := [self._spread(f"fordelning-{at}", ask) for at, ask in enumerate(unscaled)]:
-            chapters.append(Chapter(heading(OWN), tuple(spreads)))
+        if spreads := [
+            self._build_distribution_chart(f"fordelning-{index}", ask)
+            for index, ask in enumerate(unscaled)
+        ]:
+            chapters.append(Chapter(chapter_heading(OWN), tuple(spreads)))
         lines = [
-            " ".join([f"**{heading(key)}.**", *[f"{title}."] * bool(title), *self._comment(key)])
+            " ".join(
+                [
+                    f"**{chapter_heading(key)}.**",
+                    *[f"{title}."] * bool(title),
+                    *self._list_comment_parts(key),
+                ]
+            )
             for key, title in self.titles.items()
-            if title or self._comment(key)
+            if title or self._list_comment_parts(key)
         ]
         if lines:
             chapters.append(Chapter("Indikatorerna", ("\n".join(lines),)))
@@ -131,8 +152,14 @@ class Report:
     def _build_breakdowns(self) -> Iterator[Table]:
         """Yield a table for each group, with the genders and initiatives that can be shown."""
         figures = [figure for figure in self.now.answered if figure.ask.positive]
-        for group, word in {figure.ask.group: figure.ask.group_word for figure in figures}.items():
-            shares = {f.ask: _margins(f) for f in figures if f.ask.group == group}
+        for group, group_label in {
+            figure.ask.group: figure.ask.group_word for figure in figures
+        }.items():
+            shares = {
+                group_figure.ask: _map_shares_by_margin(group_figure)
+                for group_figure in figures
+                if group_figure.ask.group == group
+            }
             margins = dict.fromkeys(
                 margin
                 for by_margin in shares.values()
@@ -140,53 +167,71 @@ class Report:
                 if share and margin is not Gender.ALL
             )
             rows = tuple(
-                Row(str(at), _number_question(ask), tuple(_combine(by_margin, m) for m in margins))
-                for at, (ask, by_margin) in enumerate(shares.items())
+                Row(
+                    str(index),
+                    _format_numbered_question(ask),
+                    tuple(
+                        _build_combined_cell(by_margin, column_margin) for column_margin in margins
+                    ),
+                )
+                for index, (ask, by_margin) in enumerate(shares.items())
                 if any(map(by_margin.get, margins))
             )
             if rows:
-                yield Table(f"delar-{group}", word, ("Fråga", *map(_label, margins)), rows)
+                yield Table(
+                    f"delar-{group}", group_label, ("Fråga", *map(_margin_label, margins)), rows
+                )
 
     def overview(self) -> list[Chapter]:
         """Return the summary, the responses, and a chart for each group."""
-        said = " ".join(self._summary())
-        chapters = [Chapter(heading(SUMMARY), (said, *self._comment(SUMMARY)))]
+        summary_text = " ".join(self._iter_summary_sentences())
+        chapters = [
+            Chapter(chapter_heading(SUMMARY), (summary_text, *self._list_comment_parts(SUMMARY)))
+        ]
         if self.now.turnouts:
-            chapters.append(Chapter("Svarsfrekvens", (self._responses(),)))
-        if charts := tuple(self._charts()):
+            chapters.append(Chapter("Svarsfrekvens", (self._build_responses_table(),)))
+        if charts := tuple(self._build_charts()):
             chapters.append(Chapter("Resultat per svarsgrupp", charts))
         return chapters
 
     def chapter(self, key: str) -> Chapter:
         """Return one indicator, or the association's own questions, by gender and initiative."""
-        figures = [one for one in self.now.answered if chapter_key(one.ask) == key]
+        figures = [
+            candidate for candidate in self.now.answered if chapter_key(candidate.ask) == key
+        ]
         parts: list[str | Table | Chart] = []
-        for at, figure in enumerate(figures, start=1):
-            parts += [self._table(f"{_QUESTION}{key}-{at}", figure)] if figure.ask.positive else []
+        for position, figure in enumerate(figures, start=1):
+            parts += (
+                [self._build_question_table(f"{_QUESTION_KEY_PREFIX}{key}-{position}", figure)]
+                if figure.ask.positive
+                else []
+            )
             if key == OWN:
-                parts.append(self._spread(f"svar-{at}", figure))
+                parts.append(self._build_distribution_chart(f"svar-{position}", figure))
         if key == OWN:
-            return Chapter(heading(key), (*parts, *self._comment(key)))
-        return Chapter(heading(key), (f"{self.titles[key]}.", *parts, *self._comment(key)))
+            return Chapter(chapter_heading(key), (*parts, *self._list_comment_parts(key)))
+        return Chapter(
+            chapter_heading(key), (f"{self.titles[key]}.", *parts, *self._list_comment_parts(key))
+        )
 
     def method(self) -> Chapter:
         """Return the chapter that explains how to read the figures."""
-        hidden = (
+        hidden_note = (
             f"Där det står ”{HIDDEN}” har färre än {self.now.least} svarat, eller så skulle talet "
             "röja en sådan grupp eller vad var och en har svarat. Ett streck betyder att uppgiften "
             "saknas. De som inte har angett kön eller insats ingår i Alla."
         )
-        return Chapter("Så läses resultaten", (_COUNTED, hidden, _QUOTED))
+        return Chapter("Så läses resultaten", (_METHOD_TEXT, hidden_note, _SOURCE_TEXT))
 
     def comment_chapters(self) -> list[Chapter]:
         """Return the comments by themselves, for where the tables stand without them."""
         keys = [key for key in (SUMMARY, *self.titles) if key in self.comments]
-        return [Chapter(heading(key), (self.comments[key],)) for key in keys]
+        return [Chapter(chapter_heading(key), (self.comments[key],)) for key in keys]
 
-    def strange_shares(self, key: str) -> list[str]:
+    def list_unmatched_percentages(self, key: str) -> list[str]:
         """List the percentages in a chapter's comment that its tables do not show."""
-        named = dict.fromkeys(map(int, _PER_CENT.findall(self.comments.get(key, ""))))
-        if not named:
+        mentioned = dict.fromkeys(map(int, _PER_CENT.findall(self.comments.get(key, ""))))
+        if not mentioned:
             return []
         chapters = (
             Report(self.now, self.before).chapters() if key == SUMMARY else [self.chapter(key)]
@@ -197,179 +242,250 @@ class Report:
             for row in table.rows
             for cell in row.cells
         )
-        shown = {cell.value for cell in cells if cell.unit is Unit.PER_CENT}
-        return [entries.per_cent(one) for one in named if one not in shown]
+        printed = {cell.value for cell in cells if cell.unit is Unit.PER_CENT}
+        return [
+            entries.format_per_cent(percentage)
+            for percentage in mentioned
+            if percentage not in printed
+        ]
 
-    def _comment(self, key: str) -> list[str]:
+    def _list_comment_parts(self, key: str) -> list[str]:
         return [_label_comment(self.comments[key])] if self.comments.get(key) else []
 
-    def _summary(self) -> Iterator[str]:
+    def _iter_summary_sentences(self) -> Iterator[str]:
         now, before = self.now, self.before
-        answers, earlier = (sum(t.answers for t in one.turnouts.values()) for one in (now, before))
+        answers, earlier = (
+            sum(turnout.answers for turnout in year_results.turnouts.values())
+            for year_results in (now, before)
+        )
         if answers:
             compared = f", mot {format_count(earlier)} år {before.year}" if earlier else ""
             yield f"År {now.year} kom det in {format_count(answers)} svar{compared}."
-        figures = [one for one in now.answered if one.ask.positive]
-        shown = [(one, one.share) for one in figures if one.share]
-        lasts = [
-            (share, _margins(before.figures.get(one.ask)).get(Gender.ALL)) for one, share in shown
+        figures = [figure for figure in now.answered if figure.ask.positive]
+        visible = [(figure, figure.share) for figure in figures if figure.share]
+        year_pairs = [
+            (share, _map_shares_by_margin(before.figures.get(figure.ask)).get(Gender.ALL))
+            for figure, share in visible
         ]
-        yield from _trends(f"Jämfört med {before.year}", "oförändrat", lasts)
-        yield from _trends(
+        yield from _describe_trends(f"Jämfört med {before.year}", "oförändrat", year_pairs)
+        yield from _describe_trends(
             "Jämfört med riket",
             "i nivå",
-            [(share, one.national.get(Gender.ALL)) for one, share in shown],
+            [(share, figure.national.get(Gender.ALL)) for figure, share in visible],
         )
-        if any(one.some_left_out for one in figures):
+        if any(figure.some_left_out for figure in figures):
             yield _LEFT_OUT
-        if few := len(figures) - len(shown):
-            questions = pluralize(few, "En fråga", "frågor")
+        if hidden_count := len(figures) - len(visible):
+            questions = pluralize(hidden_count, "En fråga", "frågor")
             yield f"{questions} har för få svar för att visas, eller svar som röjer var och en."
 
-    def _responses(self) -> Table:
+    def _build_responses_table(self) -> Table:
         rows: list[Row] = []
         for group, turnout in self.now.turnouts.items():
             earlier = self.before.turnouts.get(group)
-            places = [
-                one
-                for one, n in turnout.parts.items()
-                if n and isinstance(one, Origin) and one.name
+            origins = [
+                margin
+                for margin, count in turnout.parts.items()
+                if count and isinstance(margin, Origin) and margin.name
             ]
-            rows.append(Row(group, turnout.word, _responded(turnout, earlier, Gender.ALL)))
+            rows.append(
+                Row(group, turnout.word, _build_turnout_cells(turnout, earlier, Gender.ALL))
+            )
             rows += [
-                Row(f"{group}.{one.name}", f"varav {one.name}", _responded(turnout, earlier, one))
-                for one in places
+                Row(
+                    f"{group}.{origin.name}",
+                    f"varav {origin.name}",
+                    _build_turnout_cells(turnout, earlier, origin),
+                )
+                for origin in origins
             ]
-        now, then = (
-            sum(t.answers for t in one.turnouts.values()) for one in (self.now, self.before)
+        current_total, previous_total = (
+            sum(group_turnout.answers for group_turnout in year_results.turnouts.values())
+            for year_results in (self.now, self.before)
         )
-        both = exhibits.build_count_cell(now), exhibits.build_count_cell(then) if then else _NONE
-        rows.append(Row("all", "Alla", both, RowWeight.SUM))
+        total_cells = (
+            exhibits.build_count_cell(current_total),
+            exhibits.build_count_cell(previous_total) if previous_total else _NONE,
+        )
+        rows.append(Row("all", "Alla", total_cells, RowWeight.SUM))
         years = (f"Svar {self.now.year}", f"Svar {self.before.year}")
         columns = ("Grupp", *years, "Kvinnor", "Män", "Tillfrågade", "Andel som svarat", "Riket")
         return Table("svar", "Svarsfrekvens", columns, tuple(rows), _FEW_LEFT_OUT)
 
-    def _charts(self) -> Iterator[Chart | str]:
-        figures = [one for one in self.now.answered if one.ask.positive]
-        for group, word in {one.ask.group: one.ask.group_word for one in figures}.items():
-            own = [one for one in figures if one.ask.group == group]
-            if not any(one.share for one in own):
-                yield f"{word}: för få svar för att visas, eller svar som röjer var och en."
+    def _build_charts(self) -> Iterator[Chart | str]:
+        figures = [candidate for candidate in self.now.answered if candidate.ask.positive]
+        for group, group_label in {
+            candidate.ask.group: candidate.ask.group_word for candidate in figures
+        }.items():
+            group_figures = [candidate for candidate in figures if candidate.ask.group == group]
+            if not any(candidate.share for candidate in group_figures):
+                yield f"{group_label}: för få svar för att visas, eller svar som röjer var och en."
                 continue
             rows = []
-            for at, figure in enumerate(own):
-                share, of, last, _, moved, riket, _ = self._cells(figure, Gender.ALL)
-                label = _number_question(figure.ask)
-                rows.append(Row(str(at), label, (share, of, last, moved, riket)))
+            for index, figure in enumerate(group_figures):
+                share, counts, previous, _, change, riket, _ = self._build_row_cells(
+                    figure, Gender.ALL
+                )
+                label = _format_numbered_question(figure.ask)
+                rows.append(Row(str(index), label, (share, counts, previous, change, riket)))
             year, last_year = str(self.now.year), str(self.before.year)
             columns = ("Fråga", year, "Svar", last_year, f"Mot {last_year}", "Riket")
-            drawn = tuple(n for n in (0, 2, 4) if any(one.cells[n] != _NONE for one in rows))
-            told = f"Andel som har valt de högsta svaren på varje fråga. Grupp: {word}."
-            yield Chart(Table(f"grupp-{group}", word, columns, tuple(rows)), drawn, told)
+            series = tuple(
+                column for column in (0, 2, 4) if any(row.cells[column] != _NONE for row in rows)
+            )
+            description = (
+                f"Andel som har valt de högsta svaren på varje fråga. Grupp: {group_label}."
+            )
+            yield Chart(
+                Table(f"grupp-{group}", group_label, columns, tuple(rows)), series, description
+            )
 
-    def _cells(self, figure: KeyFigure, margin: Margin) -> tuple[Cell, ...]:
-        now, then = _margins(figure), _margins(self.before.figures.get(figure.ask))
+    def _build_row_cells(self, figure: KeyFigure, margin: Margin) -> tuple[Cell, ...]:
+        current, previous = (
+            _map_shares_by_margin(figure),
+            _map_shares_by_margin(self.before.figures.get(figure.ask)),
+        )
         riket = None if isinstance(margin, Origin) else figure.national.get(margin)
         return (
-            *_result(now, margin),
-            *_result(then, margin),
-            _arrow(now.get(margin), then.get(margin), "Oförändrat"),
-            _share(riket),
-            _arrow(now.get(margin), riket, "I nivå"),
+            *_build_result_cells(current, margin),
+            *_build_result_cells(previous, margin),
+            _trend_cell(current.get(margin), previous.get(margin), "Oförändrat"),
+            _per_cent_cell(riket),
+            _trend_cell(current.get(margin), riket, "I nivå"),
         )
 
-    def _table(self, key: str, figure: KeyFigure) -> Table:
-        ask, year, last = figure.ask, self.now.year, self.before.year
-        shares = _margins(figure)
-        margins = [one for one, share in shares.items() if share or one is Gender.ALL]
+    def _build_question_table(self, key: str, figure: KeyFigure) -> Table:
+        ask, year, last_year = figure.ask, self.now.year, self.before.year
+        shares = _map_shares_by_margin(figure)
+        margins = [margin for margin, share in shares.items() if share or margin is Gender.ALL]
         rows = [
-            Row(str(at), _label(one), self._cells(figure, one)) for at, one in enumerate(margins)
+            Row(str(index), _margin_label(margin), self._build_row_cells(figure, margin))
+            for index, margin in enumerate(margins)
         ]
-        columns = (str(year), f"Svar {year}", str(last), f"Svar {last}", f"Mot {last}")
-        highest = join_words((f"”{one}”" for one in ask.answers[-ask.positive :]), "eller")
+        columns = (
+            str(year),
+            f"Svar {year}",
+            str(last_year),
+            f"Svar {last_year}",
+            f"Mot {last_year}",
+        )
+        highest = join_words((f"”{answer}”" for answer in ask.answers[-ask.positive :]), "eller")
         remark = f"Andel som har svarat {highest}." if highest else ""
-        if ask.indicator and ask not in entries.ASKS.values():
+        if ask.indicator and ask not in entries.NATIONAL_QUESTIONS.values():
             remark += " Frågan är inte den nationella och jämförs därför inte med riket."
-        earlier = [one.ask for one in self.before.answered if one.ask.key == ask.key]
-        if earlier and ask not in earlier:
-            remark += f" Frågan ställdes eller räknades på ett annat sätt {last} och jämförs inte."
+        previous_asks = [
+            previous_figure.ask
+            for previous_figure in self.before.answered
+            if previous_figure.ask.key == ask.key
+        ]
+        if previous_asks and ask not in previous_asks:
+            remark += (
+                f" Frågan ställdes eller räknades på ett annat sätt {last_year} och jämförs inte."
+            )
         if figure.some_left_out:
             remark += f" {_LEFT_OUT}"
-        gone = [_label(one) for one in shares if one not in margins]
-        if gone and figure.share:
-            remark += f" Resultatet är {HIDDEN} för: {', '.join(gone)}."
+        hidden_labels = [_margin_label(margin) for margin in shares if margin not in margins]
+        if hidden_labels and figure.share:
+            remark += f" Resultatet är {HIDDEN} för: {', '.join(hidden_labels)}."
         return Table(
-            key, _caption(ask), ("Vilka", *columns, "Riket", "Mot riket"), tuple(rows), remark
+            key,
+            _format_caption(ask),
+            ("Vilka", *columns, "Riket", "Mot riket"),
+            tuple(rows),
+            remark,
         )
 
-    def _spread(self, key: str, figure: KeyFigure) -> Chart | str:
+    def _build_distribution_chart(self, key: str, figure: KeyFigure) -> Chart | str:
         ask, whole = figure.ask, sum(figure.spread)
         if not whole:
-            return f"{_caption(ask)} För få svar, eller svar som röjer var och en."
+            return f"{_format_caption(ask)} För få svar, eller svar som röjer var och en."
         rows = [
             Row(
-                str(at),
-                word,
+                str(index),
+                answer,
                 (
-                    _share(compute_percent(n, whole)),
-                    Cell(f"{format_count(n)} av {format_count(whole)}"),
+                    _per_cent_cell(compute_percent(count, whole)),
+                    Cell(f"{format_count(count)} av {format_count(whole)}"),
                 ),
             )
-            for at, (word, n) in enumerate(zip(ask.answers, figure.spread, strict=True))
+            for index, (answer, count) in enumerate(zip(ask.answers, figure.spread, strict=True))
         ]
-        table = Table(key, f"{_caption(ask)} Alla svar", ("Svar", "Andel", "Antal"), tuple(rows))
+        table = Table(
+            key, f"{_format_caption(ask)} Alla svar", ("Svar", "Andel", "Antal"), tuple(rows)
+        )
         return Chart(table, (0,), "Hur svaren fördelar sig.")
 
 
-def sheets(chapters: Iterable[Chapter]) -> list[Table]:
+def build_workbook_tables(chapters: Iterable[Chapter]) -> list[Table]:
     """Return the tables for a workbook, merging the question tables onto one sheet."""
     tables = list(exhibits.iter_tables(chapters))
-    questions = [one for one in tables if one.key.startswith(_QUESTION)]
+    question_tables = [table for table in tables if table.key.startswith(_QUESTION_KEY_PREFIX)]
     rows = tuple(
         row
-        for one in questions
+        for table in question_tables
         for row in (
-            Row(one.key, f"{one.caption} {one.remark}", weight=RowWeight.HEADING),
-            *one.rows,
+            Row(table.key, f"{table.caption} {table.remark}", weight=RowWeight.HEADING),
+            *table.rows,
         )
     )
-    together = [Table("fragor", "Per kön och insats", one.columns, rows) for one in questions[:1]]
-    return [*(one for one in tables if one not in questions), *together]
+    combined = [
+        Table("fragor", "Per kön och insats", table.columns, rows) for table in question_tables[:1]
+    ]
+    return [*(table for table in tables if table not in question_tables), *combined]
 
 
-def _caption(ask: Ask) -> str:
+def _format_caption(ask: Ask) -> str:
     return f"{ask.group_word}: {ask.text}"
 
 
-def _trends(
-    lead: str, same: str, pairs: Iterable[tuple[Share, Share | int | None]]
+def _describe_trends(
+    lead: str, unchanged_label: str, pairs: Iterable[tuple[Share, Share | int | None]]
 ) -> Sequence[str]:
-    found = Counter(trend(now, other) for now, other in pairs if other is not None)
-    words = {Trend.UP: "högre", Trend.SAME: same, Trend.DOWN: "lägre"}
+    trend_counts = Counter(
+        compute_trend(current, other) for current, other in pairs if other is not None
+    )
+    labels = {Trend.UP: "högre", Trend.SAME: unchanged_label, Trend.DOWN: "lägre"}
     parts = [
-        f"{word} i {pluralize(found[one], 'en fråga', 'frågor')}"
-        for one, word in words.items()
-        if found[one]
+        f"{label} i {pluralize(trend_counts[direction], 'en fråga', 'frågor')}"
+        for direction, label in labels.items()
+        if trend_counts[direction]
     ]
     return [f"{lead} är resultatet {join_words(parts)}."] if parts else []
 
 
-def _responded(turnout: Turnout, earlier: Turnout | None, margin: Margin) -> tuple[Cell, ...]:
-    def answers(one: Turnout | None, of: Margin) -> Cell:
-        if one and of is Gender.ALL:
-            return exhibits.build_count_cell(one.answers)
-        return exhibits.build_count_cell(one.parts[of]) if one and of in one.parts else _NONE
+def _build_turnout_cells(
+    turnout: Turnout, earlier: Turnout | None, margin: Margin
+) -> tuple[Cell, ...]:
+    def count_answers(year_turnout: Turnout | None, of_margin: Margin) -> Cell:
+        if year_turnout and of_margin is Gender.ALL:
+            return exhibits.build_count_cell(year_turnout.answers)
+        return (
+            exhibits.build_count_cell(year_turnout.parts[of_margin])
+            if year_turnout and of_margin in year_turnout.parts
+            else _NONE
+        )
 
-    now, asked, whole = answers(turnout, margin), turnout.asked.get(margin), margin is Gender.ALL
+    answers_cell, asked_count, is_total = (
+        count_answers(turnout, margin),
+        turnout.asked.get(margin),
+        margin is Gender.ALL,
+    )
     # With more answers than people asked, a link was passed on: there is no rate.
-    rate = compute_percent(now.value or 0, asked) if asked and (now.value or 0) <= asked else None
+    rate = (
+        compute_percent(answers_cell.value or 0, asked_count)
+        if asked_count and (answers_cell.value or 0) <= asked_count
+        else None
+    )
     return (
-        now,
-        answers(earlier, margin),
-        *(answers(turnout, one) if whole else Cell("") for one in (Gender.WOMEN, Gender.MEN)),
-        _NONE if asked is None else exhibits.build_count_cell(asked),
-        _share(rate),
-        _share(turnout.national) if whole else Cell(""),
+        answers_cell,
+        count_answers(earlier, margin),
+        *(
+            count_answers(turnout, gender) if is_total else Cell("")
+            for gender in (Gender.WOMEN, Gender.MEN)
+        ),
+        _NONE if asked_count is None else exhibits.build_count_cell(asked_count),
+        _per_cent_cell(rate),
+        _per_cent_cell(turnout.national) if is_total else Cell(""),
     )
 
 

@@ -11,23 +11,23 @@ from app.funding.figures.domain import Gender
 from app.funding.figures.domain.display import is_small, is_unanimous, reveals_persons
 from app.reporting.indicators.domain import Ask, KeyFigure, Share, entries
 from app.reporting.indicators.domain.entries import (
-    ASKS,
-    GROUP_WORDS,
+    GROUP_LABELS,
+    NATIONAL_QUESTIONS,
     REGISTER,
-    RESPONSES,
+    RESPONSES_PREFIX,
     FigureEntry,
 )
 from app.reporting.indicators.domain.hiding import (
     Margin,
     Origin,
-    hidden,
+    find_hidden_margins,
     hide_unanimous,
     sum_margins,
 )
 from app.reporting.surveys.domain import AskedQuestion
 from app.reporting.surveys.domain.counting import Answered, Counted
 
-_POINTS = 2
+_MARGIN_POINTS = 2
 
 
 class Trend(StrEnum):
@@ -38,18 +38,24 @@ class Trend(StrEnum):
     DOWN = "down"
 
 
-def trend(now: Share, other: Share | int) -> Trend:
+def compute_trend(current: Share, other: Share | int) -> Trend:
     """Compare a result with another, or with a given percentage (rule MARGIN).
 
     There is a trend only if the printed figures differ by more than two points, and by more than
     one answer in the smaller group would move them.
     """
-    then = other if isinstance(other, Share) else Share(other, 100)
-    fewest = min(now.whole, then.whole) if isinstance(other, Share) else now.whole
-    moved = Fraction(now.part, now.whole) - Fraction(then.part, then.whole)
-    if abs(now.percent - then.percent) <= _POINTS or abs(moved) <= Fraction(1, fewest):
+    other_share = other if isinstance(other, Share) else Share(other, 100)
+    smallest_group = (
+        min(current.whole, other_share.whole) if isinstance(other, Share) else current.whole
+    )
+    difference = Fraction(current.part, current.whole) - Fraction(
+        other_share.part, other_share.whole
+    )
+    if abs(current.percent - other_share.percent) <= _MARGIN_POINTS or abs(difference) <= Fraction(
+        1, smallest_group
+    ):
         return Trend.SAME
-    return Trend.UP if moved > 0 else Trend.DOWN
+    return Trend.UP if difference > 0 else Trend.DOWN
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,7 +84,7 @@ class Results:
     @property
     def answered(self) -> list[KeyFigure]:
         """The figures that the association has answers to, hidden or not."""
-        return [one for one in self.figures.values() if one.genders]
+        return [figure for figure in self.figures.values() if figure.genders]
 
     @property
     def is_empty(self) -> bool:
@@ -121,10 +127,12 @@ class _Given:
     links: list[tuple[_Cell, Answered, AskedQuestion, Gender]] = field(default_factory=list)
 
     def add(self, cell: _Cell, link: Answered, question: AskedQuestion, gender: Gender) -> None:
-        row = link.answers(question, gender)
-        self.cells[cell] += Share(sum(row[len(row) - question.positive :]), sum(row))
-        for place, count in enumerate(row):
-            self.spread[place] += count
+        answer_counts = link.answers(question, gender)
+        self.cells[cell] += Share(
+            sum(answer_counts[len(answer_counts) - question.positive :]), sum(answer_counts)
+        )
+        for answer_index, count in enumerate(answer_counts):
+            self.spread[answer_index] += count
         self.sheets[cell] += link.sheets(gender)
 
     def add_link(
@@ -149,8 +157,13 @@ class _Given:
     def list_hidden_for_good(self, least: int) -> set[Margin]:
         """Return the margins that a change after closing would reveal as a difference."""
         has_changed = self.at_closing.total() and +self.at_closing != +self.grid
-        earlier = [grid for grid in (self.at_closing, self.left_out) if grid.total()]
-        return {margin for grid in earlier if has_changed for margin in hidden(grid, least)}
+        earlier_grids = [grid for grid in (self.at_closing, self.left_out) if grid.total()]
+        return {
+            margin
+            for grid in earlier_grids
+            if has_changed
+            for margin in find_hidden_margins(grid, least)
+        }
 
     @cached_property
     def grid(self) -> Counter[_Cell]:
@@ -159,7 +172,7 @@ class _Given:
 
 
 @dataclass
-class _Heap:
+class _AllCounts:
     """The counts of all sources, by question and survey id (None if entered), and by group."""
 
     given: defaultdict[Ask, defaultdict[int | None, _Given]] = field(
@@ -169,42 +182,44 @@ class _Heap:
     asked: defaultdict[str, list[tuple[Origin, int | None]]] = field(
         default_factory=lambda: defaultdict(list)
     )
-    words: dict[str, str] = field(default_factory=lambda: dict(GROUP_WORDS))
+    words: dict[str, str] = field(default_factory=lambda: dict(GROUP_LABELS))
 
-    def add_survey(self, survey: Counted, secret: Collection[int]) -> None:
-        groups = {one.key: one for one in survey.groups}
-        self.words |= {key: one.name for key, one in groups.items()}
+    def add_survey(self, survey: Counted, secret_ids: Collection[int]) -> None:
+        groups = {survey_group.key: survey_group for survey_group in survey.groups}
+        self.words |= {key: survey_group.name for key, survey_group in groups.items()}
         for link in survey.links:
             group = groups[link.group]
-            place = Origin("" if link.initiative_id in secret else link.name)
+            origin = Origin("" if link.initiative_id in secret_ids else link.name)
             if not link.is_left_out and (link.asked is not None or link.sheets()):
-                self.asked[group.key].append((place, link.asked))
+                self.asked[group.key].append((origin, link.asked))
             for gender in group.genders:
-                cell = place, gender if group.asks_gender else Gender.NOT_STATED
+                cell = origin, gender if group.asks_gender else Gender.NOT_STATED
                 self.sheets[group.key][cell] += 0 if link.is_left_out else link.sheets(gender)
-                for question in (one for one in survey.questions if one.group == group.key):
-                    given = self.given[entries.ask_of(question, group.name)][survey.id]
-                    given.add_link(cell, link, question, gender)
+                for question in (
+                    candidate for candidate in survey.questions if candidate.group == group.key
+                ):
+                    source = self.given[entries.to_result_question(question, group.name)][survey.id]
+                    source.add_link(cell, link, question, gender)
 
     def add_entry(self, entry: FigureEntry) -> None:
-        group = entry.key.removeprefix(RESPONSES)
+        group = entry.key.removeprefix(RESPONSES_PREFIX)
         if entry.is_responses:
             self.asked[group].append((Origin(), entry.whole))
         for gender, share in entry.shares.items():
             if entry.is_responses:
                 self.sheets[group][Origin(), gender] += share.whole
             else:
-                self.given[ASKS[entry.key]][None].cells[Origin(), gender] += share
+                self.given[NATIONAL_QUESTIONS[entry.key]][None].cells[Origin(), gender] += share
 
 
-def results(
+def aggregate_results(
     year: int,
     *,
     surveys: Iterable[Counted] = (),
-    own: Iterable[FigureEntry] = (),
+    own_entries: Iterable[FigureEntry] = (),
     national: Iterable[FigureEntry] = (),
     secret: Collection[int] = (),
-    least: int,
+    min_group_size: int,
     fewest_persons: int = 0,
 ) -> Results:
     """Add up a year's closed surveys and entered counts; ``secret`` initiatives get no rows.
@@ -212,32 +227,45 @@ def results(
     ``fewest_persons`` is 0 on the office's own screen. Elsewhere it is the smallest side of the
     register study, which counts persons, and no result may be unanimous.
     """
-    heap = _Heap()
-    for entry in own:
-        heap.add_entry(entry)
+    counts = _AllCounts()
+    for entry in own_entries:
+        counts.add_entry(entry)
     for survey in surveys:
-        heap.add_survey(survey, secret)
-    riket = {one.key: {key: part for key, (part, _) in one.pairs.items()} for one in national}
+        counts.add_survey(survey, secret)
+    riket = {
+        national_entry.key: {key: part for key, (part, _) in national_entry.pairs.items()}
+        for national_entry in national
+    }
 
     def compute_figure(ask: Ask) -> KeyFigure:
-        in_riket = riket.get(ask.key, {}) if ask in ASKS.values() else {}
-        figure = _figure(ask, heap, in_riket, least, is_exact=not fewest_persons or ask == REGISTER)
+        in_riket = riket.get(ask.key, {}) if ask in NATIONAL_QUESTIONS.values() else {}
+        figure = _compute_key_figure(
+            ask, counts, in_riket, min_group_size, is_exact=not fewest_persons or ask == REGISTER
+        )
         study = figure.share if ask == REGISTER else None
         if study and reveals_persons(study.part, study.whole, fewest_persons):
             return replace(figure, genders={Gender.ALL: None})
         return figure
 
-    asks = _in_order([*heap.given, *(ASKS[key] for key in riket if key in ASKS)], heap)
+    asks = _sort_questions(
+        [*counts.given, *(NATIONAL_QUESTIONS[key] for key in riket if key in NATIONAL_QUESTIONS)],
+        counts,
+    )
     turnouts = {
-        group: _turnout(group, heap, riket.get(RESPONSES + group, {}).get(Gender.ALL), least)
-        for group in heap.words
-        if heap.asked[group]
+        group: _compute_turnout(
+            group, counts, riket.get(RESPONSES_PREFIX + group, {}).get(Gender.ALL), min_group_size
+        )
+        for group in counts.words
+        if counts.asked[group]
     }
-    return Results(year, least, _Figures(asks, compute_figure), turnouts)
+    return Results(year, min_group_size, _Figures(asks, compute_figure), turnouts)
 
 
-def _in_order(asks: Sequence[Ask], heap: _Heap) -> list[Ask]:
-    groups, keys = [*heap.words, REGISTER.group], {key: at for at, key in enumerate(ASKS)}
+def _sort_questions(asks: Sequence[Ask], counts: _AllCounts) -> list[Ask]:
+    groups, keys = (
+        [*counts.words, REGISTER.group],
+        {key: position for position, key in enumerate(NATIONAL_QUESTIONS)},
+    )
     return sorted(
         asks,
         key=lambda ask: (
@@ -249,15 +277,24 @@ def _in_order(asks: Sequence[Ask], heap: _Heap) -> list[Ask]:
     )
 
 
-def _margins(cells: Mapping[_Cell, Share], gone: Collection[Margin]) -> dict[Margin, Share | None]:
+def _mask_margins(
+    cells: Mapping[_Cell, Share], hidden_margins: Collection[Margin]
+) -> dict[Margin, Share | None]:
     sums = sum_margins(cells).items()
     return {
-        key: None if key in gone else share for key, share in sums if share.whole or key in gone
+        key: None if key in hidden_margins else share
+        for key, share in sums
+        if share.whole or key in hidden_margins
     }
 
 
-def _figure(
-    ask: Ask, heap: _Heap, national: Mapping[Gender, int], least: int, *, is_exact: bool
+def _compute_key_figure(
+    ask: Ask,
+    counts: _AllCounts,
+    national: Mapping[Gender, int],
+    min_group_size: int,
+    *,
+    is_exact: bool,
 ) -> KeyFigure:
     """Add up a question's sources so that none is revealed as a difference (rule SMALL).
 
@@ -271,69 +308,104 @@ def _figure(
         if not grid.total():
             return set()
         if is_exact or not ask.positive:
-            return hidden(grid, least, already)
-        return hide_unanimous(cells, least, already)
+            return find_hidden_margins(grid, min_group_size, already)
+        return hide_unanimous(cells, min_group_size, already)
 
-    given = [source for source in heap.given[ask].values() if source.grid.total()]
-    every = [source.without_few_on_the_web(least) for source in given]
-    large = [source for source in every if source.grid.total() >= least]
+    answered_sources = [source for source in counts.given[ask].values() if source.grid.total()]
+    all_sources = [source.without_few_on_the_web(min_group_size) for source in answered_sources]
+    large_sources = [source for source in all_sources if source.grid.total() >= min_group_size]
     # By the group's forms, so that the same rows are hidden under all of its questions.
-    already = {margin for source in large for margin in hidden(source.sheets, least)}
-    already.update(*(source.list_hidden_for_good(least) for source in large))
-    if len(large) != 1:
-        already.update(*(hide(source.cells) for source in large or every))
-    sources = large or every
+    already_hidden = {
+        margin
+        for source in large_sources
+        for margin in find_hidden_margins(source.sheets, min_group_size)
+    }
+    already_hidden.update(
+        *(source.list_hidden_for_good(min_group_size) for source in large_sources)
+    )
+    if len(large_sources) != 1:
+        already_hidden.update(*(hide(source.cells) for source in large_sources or all_sources))
+    sources = large_sources or all_sources
     cells: defaultdict[_Cell, Share] = defaultdict(Share)
     for source in sources:
         for cell, share in source.cells.items():
             cells[cell] += share
-    shown = _margins(cells, hide(cells, already))
-    everybody, spread = shown.get(Gender.ALL), sum((one.spread for one in sources), Counter[int]())
-    known = everybody is not None and everybody.whole == spread.total()
-    if known and not is_exact and is_unanimous(max(spread.values()), spread.total(), least):
-        known = False
-    answers = sum(source.grid.total() for source in given)
+    margins = _mask_margins(cells, hide(cells, already_hidden))
+    everybody, spread = (
+        margins.get(Gender.ALL),
+        sum((included.spread for included in sources), Counter[int]()),
+    )
+    has_spread = everybody is not None and everybody.whole == spread.total()
+    if (
+        has_spread
+        and not is_exact
+        and is_unanimous(max(spread.values()), spread.total(), min_group_size)
+    ):
+        has_spread = False
+    answers = sum(source.grid.total() for source in answered_sources)
     return KeyFigure(
         ask,
-        {one: shown[one] for one in (Gender.ALL, Gender.WOMEN, Gender.MEN) if one in shown},
-        {key.name: one for key, one in shown.items() if isinstance(key, Origin) and key.name},
+        {
+            gender: margins[gender]
+            for gender in (Gender.ALL, Gender.WOMEN, Gender.MEN)
+            if gender in margins
+        },
+        {
+            key.name: margin_share
+            for key, margin_share in margins.items()
+            if isinstance(key, Origin) and key.name
+        },
         national,
-        tuple(spread[at] for at in range(len(ask.answers))) if known else (),
+        tuple(spread[answer_index] for answer_index in range(len(ask.answers)))
+        if has_spread
+        else (),
         some_left_out=sum(share.whole for share in cells.values()) < answers,
     )
 
 
-def _turnout(group: str, heap: _Heap, national: int | None, least: int) -> Turnout:
-    sheets, links = heap.sheets[group], heap.asked[group]
-    gone = hidden(sheets, least) if sheets.total() else set()
-    shown = _margins({cell: Share(n, n) for cell, n in sheets.items()}, gone)
-    asked = {}
-    margins: list[Margin] = [Gender.ALL, *(place for place, _ in links)]
+def _compute_turnout(
+    group: str, counts: _AllCounts, national: int | None, min_group_size: int
+) -> Turnout:
+    sheets, links = counts.sheets[group], counts.asked[group]
+    hidden_margins = find_hidden_margins(sheets, min_group_size) if sheets.total() else set()
+    visible = _mask_margins(
+        {cell: Share(count, count) for cell, count in sheets.items()}, hidden_margins
+    )
+    asked_by_margin = {}
+    margins: list[Margin] = [Gender.ALL, *(origin for origin, _ in links)]
     for margin in margins:
-        numbers = [n for place, n in links if margin in {Gender.ALL, place}]
-        if None not in numbers:
-            asked[margin] = sum(n or 0 for n in numbers)
-    parts = {key: share.whole if share else None for key, share in shown.items()}
-    return Turnout(heap.words[group], sheets.total(), asked, parts, national)
+        asked_counts = [count for origin, count in links if margin in {Gender.ALL, origin}]
+        if None not in asked_counts:
+            asked_by_margin[margin] = sum(count or 0 for count in asked_counts)
+    parts = {key: share.whole if share else None for key, share in visible.items()}
+    return Turnout(counts.words[group], sheets.total(), asked_by_margin, parts, national)
 
 
-def overanswered(found: Results) -> Iterator[str]:
+def describe_excess_answers(year_results: Results) -> Iterator[str]:
     """Yield a warning for each group or initiative with more answers than people asked."""
-    for one in found.turnouts.values():
-        for margin, asked in one.asked.items():
-            if (answers := one.parts.get(margin) or 0) > asked and margin != Origin():
-                who = f"{one.word}, {margin.name}" if isinstance(margin, Origin) else one.word
-                yield f"{who}: {answers} har svarat, men bara {asked} är tillfrågade."
+    for turnout in year_results.turnouts.values():
+        for margin, asked_count in turnout.asked.items():
+            if (answers := turnout.parts.get(margin) or 0) > asked_count and margin != Origin():
+                label = (
+                    f"{turnout.word}, {margin.name}" if isinstance(margin, Origin) else turnout.word
+                )
+                yield f"{label}: {answers} har svarat, men bara {asked_count} är tillfrågade."
 
 
-def doubts(found: Results) -> Iterator[tuple[Ask, str]]:
+def list_implausible_figures(year_results: Results) -> Iterator[tuple[Ask, str]]:
     """Yield (question, warning) for figures that are inconsistent or implausible together."""
-    for ask, figure in found.figures.items():
-        share, turnout = figure.share, found.turnouts.get(ask.group)
+    for ask, figure in year_results.figures.items():
+        share, turnout = figure.share, year_results.turnouts.get(ask.group)
         if share and turnout and share.whole > turnout.answers:
             yield ask, f"Frågan har {share.whole} svar, men gruppen har bara {turnout.answers}."
-        own = {gender: one.percent for gender, one in figure.genders.items() if one}
-        for whose, by in (("", own), ("Riket: ", figure.national)):
-            said = by and entries.outside(by[Gender.ALL], by.get(Gender.WOMEN), by.get(Gender.MEN))
-            if said:
-                yield ask, f"{whose}{said}"
+        own_percentages = {
+            gender: gender_share.percent
+            for gender, gender_share in figure.genders.items()
+            if gender_share
+        }
+        for prefix, percentages in (("", own_percentages), ("Riket: ", figure.national)):
+            warning = percentages and entries.describe_total_outside_genders(
+                percentages[Gender.ALL], percentages.get(Gender.WOMEN), percentages.get(Gender.MEN)
+            )
+            if warning:
+                yield ask, f"{prefix}{warning}"

@@ -14,63 +14,83 @@ from app.kernel.http.authz import require_actor, requires
 from app.kernel.http.web import ViewResponse, download, download_xlsx, flash_and_redirect, year_tabs
 from app.kernel.text.swedish import join_words
 from app.reporting.indicators import documents, queries, services
-from app.reporting.indicators.domain import EDIT_RESULTS, FEWEST, SEE_RESULTS, YEARS, results
-from app.reporting.indicators.domain.report import SUMMARY, Report, chapter_key, heading, sheets
+from app.reporting.indicators.domain import EDIT_RESULTS, MIN_ANSWERS, SEE_RESULTS, YEARS, results
+from app.reporting.indicators.domain.report import (
+    SUMMARY,
+    Report,
+    build_workbook_tables,
+    chapter_heading,
+    chapter_key,
+)
 from app.reporting.indicators.forms import CommentForm
 
 pages = Blueprint("indicators", __name__, url_prefix="/indikatorer")
 
 
 @pages.url_value_preprocessor
-def known_year(_endpoint: str | None, values: dict[str, Any] | None) -> None:
+def require_valid_year(_endpoint: str | None, values: dict[str, Any] | None) -> None:
     """Raise NotFound if the URL's year cannot have results."""
     if (values or {}).get("year", YEARS[0]) not in YEARS:
         raise NotFound
 
 
-def _exact() -> bool:
+def _wants_small_groups() -> bool:
     """Say whether the office has asked to see the groups that are hidden from others."""
     return "sma" in request.args and require_actor().may(EDIT_RESULTS)
 
 
-def _doubts(report: Report, only: str = "") -> list[dict[str, str]]:
+def _build_warning_rows(report: Report, chapter_filter: str = "") -> list[dict[str, str]]:
     """Build the office's warnings about the results, each with a link."""
-    exact = queries.compute_results(db.session(), report.now.year, exact=True)
-    said = [
-        (chapter_key(ask), f"{heading(chapter_key(ask))}, {ask.group_word.lower()}: {text}")
-        for ask, text in results.doubts(exact)
+    exact_results = queries.compute_results(db.session(), report.now.year, exact=True)
+    chapter_warnings = [
+        (chapter_key(ask), f"{chapter_heading(chapter_key(ask))}, {ask.group_word.lower()}: {text}")
+        for ask, text in results.list_implausible_figures(exact_results)
     ]
-    said += [
+    chapter_warnings += [
         (
             key,
-            f"{heading(key)}: kommentaren nämner {join_words(shares)}, som inte står i tabellerna.",
+            (
+                f"{chapter_heading(key)}: kommentaren nämner {join_words(shares)}, som inte står "
+                "i tabellerna."
+            ),
         )
         for key in report.comments
-        if only in {"", key}
+        if chapter_filter in {"", key}
         and key in {SUMMARY, *report.titles}
-        and (shares := report.strange_shares(key))
+        and (shares := report.list_unmatched_percentages(key))
     ]
-    found = [] if only else [(one, url_for("surveys.index")) for one in results.overanswered(exact)]
-    found += [
+    warnings = (
+        []
+        if chapter_filter
+        else [
+            (warning, url_for("surveys.index"))
+            for warning in results.describe_excess_answers(exact_results)
+        ]
+    )
+    warnings += [
         (text, url_for("indicators.chapter", year=report.now.year, key=key))
-        for key, text in said
-        if only in {"", key} and key in {SUMMARY, *report.titles}
+        for key, text in chapter_warnings
+        if chapter_filter in {"", key} and key in {SUMMARY, *report.titles}
     ]
-    return [{"text": text, "kind": "warning", "href": href} for text, href in found]
+    return [{"text": text, "kind": "warning", "href": href} for text, href in warnings]
 
 
-def _page(year: int, only: str = "") -> dict[str, Any]:
-    session, edits, exact = db.session(), require_actor().may(EDIT_RESULTS), _exact()
-    report = queries.report(session, year)
+def _build_page_context(year: int, chapter_filter: str = "") -> dict[str, Any]:
+    session, may_edit, exact = (
+        db.session(),
+        require_actor().may(EDIT_RESULTS),
+        _wants_small_groups(),
+    )
+    report = queries.build_report(session, year)
     return {
         "year": year,
-        "report": queries.report(session, year, exact=True) if exact else report,
+        "report": queries.build_report(session, year, exact=True) if exact else report,
         "least": report.now.least,
-        "fewest": FEWEST,
-        "edits": edits,
+        "fewest": MIN_ANSWERS,
+        "edits": may_edit,
         "exact": exact,
-        "doubts": _doubts(report, only) if edits else (),
-        "heading_of": heading,
+        "doubts": _build_warning_rows(report, chapter_filter) if may_edit else (),
+        "heading_of": chapter_heading,
     }
 
 
@@ -78,47 +98,54 @@ def _page(year: int, only: str = "") -> dict[str, Any]:
 @requires(SEE_RESULTS)
 def index() -> ViewResponse:
     """Show the latest year that has results."""
-    return year(next(iter(queries.years(db.session())), clock.today().year))
+    return year(next(iter(queries.list_years(db.session())), clock.today().year))
 
 
 @pages.get("/<int:year>")
 @requires(SEE_RESULTS)
 def year(year: int) -> ViewResponse:
     """Show a year beside the one before and riket."""
-    session, page = db.session(), _page(year)
-    row = queries.year_row(session, year)
+    session, context = db.session(), _build_page_context(year)
+    row = queries.find_indicator_year(session, year)
     # The office gets to any year: there is always the one before, to fill in.
-    years = {year, *queries.years(session), *([year - 1, clock.today().year] * page["edits"])}
+    years = {
+        year,
+        *queries.list_years(session),
+        *([year - 1, clock.today().year] * context["edits"]),
+    }
     return render_template(
         "reporting/indicators/year.html",
-        **page,
+        **context,
         years=year_tabs(sorted(years.intersection(YEARS), reverse=True), year, "indicators.year"),
         public=bool(row and row.public),
-        events=audit_log.list_entries(session, row) if row and page["edits"] else (),
+        events=audit_log.list_entries(session, row) if row and context["edits"] else (),
     )
 
 
-def _chapter(year: int, key: str, form: CommentForm) -> ViewResponse:
-    page = _page(year, key)
-    report: Report = page["report"]
+def _handle_chapter_page(year: int, key: str, form: CommentForm) -> ViewResponse:
+    context = _build_page_context(year, key)
+    report: Report = context["report"]
     keys = [SUMMARY, *report.titles]
     if report.is_empty or key not in keys:
         raise NotFound
-    if form.run_on_submit(services.comment, year=year, key=key):
+    if form.run_on_submit(services.save_comment, year=year, key=key):
         return flash_and_redirect(
             "Kommentaren är sparad.", "indicators.chapter", year=year, key=key
         )
-    at = keys.index(key)
+    index = keys.index(key)
     return form.render(
         "reporting/indicators/chapter.html",
-        **page,
+        **context,
         key=key,
         chapter=report.overview()[0] if key == SUMMARY else report.chapter(key),
         near=[
-            (url_for("indicators.chapter", year=year, key=keys[n]), heading(keys[n]))
-            if n in range(len(keys))
+            (
+                url_for("indicators.chapter", year=year, key=keys[neighbour]),
+                chapter_heading(keys[neighbour]),
+            )
+            if neighbour in range(len(keys))
             else None
-            for n in (at - 1, at + 1)
+            for neighbour in (index - 1, index + 1)
         ],
     )
 
@@ -127,18 +154,20 @@ def _chapter(year: int, key: str, form: CommentForm) -> ViewResponse:
 @requires(SEE_RESULTS)
 def chapter(year: int, key: str) -> ViewResponse:
     """Show one indicator by gender and initiative, with its comment."""
-    row = queries.comment_rows(db.session(), year).get(key)
-    return _chapter(year, key, CommentForm(obj=row, version=row.version_id if row else 0))
+    row = queries.map_comments(db.session(), year).get(key)
+    return _handle_chapter_page(
+        year, key, CommentForm(obj=row, version=row.version_id if row else 0)
+    )
 
 
 @pages.post("/<int:year>/del/<key>")
 @requires(EDIT_RESULTS)
 def comment(year: int, key: str) -> ViewResponse:
     """Save the comment on a chapter."""
-    return _chapter(year, key, CommentForm())
+    return _handle_chapter_page(year, key, CommentForm())
 
 
-def _paper(year: int) -> WholeDocument:
+def _build_paper_or_404(year: int) -> WholeDocument:
     chapters = db.or_404(tuple(documents.report_chapters(db.session(), year)) or None)
     return WholeDocument("Indikatorrapport", f"Indikatorrapport {year}", clock.today(), chapters)
 
@@ -147,7 +176,7 @@ def _paper(year: int) -> WholeDocument:
 @requires(SEE_RESULTS)
 def word(year: int) -> ViewResponse:
     """Download the indicator report as Word, with small groups hidden for all (rule SMALL)."""
-    paper = _paper(year)
+    paper = _build_paper_or_404(year)
     content = figures.render_word(db.session(), paper)
     return download(content, filename=f"{paper.title}.docx", media_type=DOCX)
 
@@ -156,5 +185,7 @@ def word(year: int) -> ViewResponse:
 @requires(SEE_RESULTS)
 def excel(year: int) -> ViewResponse:
     """Download the indicator report's tables as Excel, with small groups hidden."""
-    paper = _paper(year)
-    return download_xlsx(figures.render_workbook(paper.title, sheets(paper.chapters)), paper.title)
+    paper = _build_paper_or_404(year)
+    return download_xlsx(
+        figures.render_workbook(paper.title, build_workbook_tables(paper.chapters)), paper.title
+    )

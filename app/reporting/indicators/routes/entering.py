@@ -19,112 +19,128 @@ from app.kernel.text.swedish import pluralize
 from app.reporting.indicators import documents, queries, routes, services
 from app.reporting.indicators.domain import EDIT_RESULTS, entries, pasting
 from app.reporting.indicators.domain.entries import (
-    ASKS,
-    GROUP_WORDS,
+    GROUP_LABELS,
     LABELS,
+    NATIONAL_QUESTIONS,
     REGISTER,
     FigureEntry,
     Source,
 )
-from app.reporting.indicators.forms import COLUMNS, PasteForm, typed_form
+from app.reporting.indicators.forms import COLUMNS, PasteForm, build_typed_form
 
 pages = Blueprint("indicator_figures", __name__, url_prefix="/indikatorer")
-pages.url_value_preprocessor(routes.known_year)
+pages.url_value_preprocessor(routes.require_valid_year)
 _SOURCES = {"riket": Source.NATIONAL, "egna": Source.OWN}
-_WHOSE = "/<int:year>/<any(riket, egna):whose>"
-_GROUPS = GROUP_WORDS | {REGISTER.group: f"Indikator {REGISTER.key}"}
+_SOURCE_PATH = "/<int:year>/<any(riket, egna):whose>"
+_GROUPS = GROUP_LABELS | {REGISTER.group: f"Indikator {REGISTER.key}"}
 
 
-def _frame(year: int, whose: str, group: str = "") -> dict[str, Any]:
+def _build_page_context(year: int, source_slug: str, group: str = "") -> dict[str, Any]:
     """Build the template context shared by these pages: the source and the tabs."""
-    at: dict[str, Any] = {"year": year, "whose": whose}
-    tabs = [("", "Klistra in", url_for("indicator_figures.paste", **at))] + [
-        (key, word, url_for("indicator_figures.type_in", group=key, **at))
-        for key, word in _GROUPS.items()
+    url_args: dict[str, Any] = {"year": year, "whose": source_slug}
+    tabs = [("", "Klistra in", url_for("indicator_figures.paste", **url_args))] + [
+        (key, label, url_for("indicator_figures.type_in", group=key, **url_args))
+        for key, label in _GROUPS.items()
     ]
-    return at | {
-        "source": _SOURCES[whose],
+    return url_args | {
+        "source": _SOURCES[source_slug],
         "columns": COLUMNS,
         "tabs": [
-            {"label": word, "href": href, "current": key == group} for key, word, href in tabs
+            {"label": label, "href": href, "current": key == group} for key, label, href in tabs
         ],
     }
 
 
-def _save(
-    form: Form, year: int, source: Source, given: Mapping[str, FigureEntry | None], seen: str
+def _save_figures(
+    form: Form,
+    year: int,
+    source: Source,
+    new_entries: Mapping[str, FigureEntry | None],
+    seen_fingerprint: str,
 ) -> str:
     """Save figures and return a success message, or "" if they were rejected."""
-    rows = form.run_for_result(
-        services.enter, actor=require_actor(), year=year, source=source, given=given, seen=seen
+    saved_count = form.run_for_result(
+        services.save_figures,
+        actor=require_actor(),
+        year=year,
+        source=source,
+        new_entries=new_entries,
+        seen_fingerprint=seen_fingerprint,
     )
-    if rows is None:
+    if saved_count is None:
         return ""
-    return pluralize(rows, "En rad är sparad.", "rader är sparade.") if rows else "Inget är ändrat."
+    return (
+        pluralize(saved_count, "En rad är sparad.", "rader är sparade.")
+        if saved_count
+        else "Inget är ändrat."
+    )
 
 
-@pages.route(_WHOSE, methods=GET_POST)
+@pages.route(_SOURCE_PATH, methods=GET_POST)
 @requires(EDIT_RESULTS)
 def paste(year: int, whose: str) -> ViewResponse:
     """Preview a pasted table of results, and save it once the preview is confirmed."""
-    session, source, form, found = db.session(), _SOURCES[whose], PasteForm(), None
+    session, source, form, parsed = db.session(), _SOURCES[whose], PasteForm(), None
     if form.validate_on_submit():
         try:
-            found = pasting.understand(form.text.data or "", source, year)
+            parsed = pasting.parse_pasted_results(form.text.data or "", source, year)
         except ParseError as error:
             form.text.errors = [str(error)]
-    if found and found.entries:
-        read = hashlib.sha256(repr(found).encode()).hexdigest()
-        saves = request.form.get("do") == "save" and form.read.data == read
-        if saves and (done := _save(form, year, source, found.entries, form.seen.data or "")):
-            return flash_and_redirect(done, "indicators.year", year=year)
-        form.read.data = read
-    stored = queries.entries(session, year, source)
-    form.seen.data = entries.fingerprint(stored, found.entries if found else ())
+    if parsed and parsed.entries:
+        digest = hashlib.sha256(repr(parsed).encode()).hexdigest()
+        is_confirmed = request.form.get("do") == "save" and form.read.data == digest
+        if is_confirmed and (
+            message := _save_figures(form, year, source, parsed.entries, form.seen.data or "")
+        ):
+            return flash_and_redirect(message, "indicators.year", year=year)
+        form.read.data = digest
+    stored = queries.load_entries(session, year, source)
+    form.seen.data = entries.fingerprint(stored, parsed.entries if parsed else ())
     return form.render(
         "reporting/indicators/paste.html",
-        **_frame(year, whose),
-        found=found,
+        **_build_page_context(year, whose),
+        found=parsed,
         stored=stored,
         labels=LABELS,
-        surveyed=queries.surveyed(session, year) if source is Source.OWN else (),
+        surveyed=queries.list_surveyed_keys(session, year) if source is Source.OWN else (),
     )
 
 
-@pages.route(f"{_WHOSE}/<group>", methods=GET_POST)
+@pages.route(f"{_SOURCE_PATH}/<group>", methods=GET_POST)
 @requires(EDIT_RESULTS)
 def type_in(year: int, whose: str, group: str) -> ViewResponse:
     """Enter, correct or remove one group's figures."""
     if group not in _GROUPS:
         raise NotFound
     session, source = db.session(), _SOURCES[whose]
-    keys = [entries.RESPONSES + group] * (group in GROUP_WORDS)
-    keys += [key for key, ask in ASKS.items() if ask.group == group]
-    form = typed_form(keys, source, queries.entries(session, year, source))
-    given = form.entries(source) if form.validate_on_submit() else {}
+    keys = [entries.RESPONSES_PREFIX + group] * (group in GROUP_LABELS)
+    keys += [key for key, ask in NATIONAL_QUESTIONS.items() if ask.group == group]
+    form = build_typed_form(keys, source, queries.load_entries(session, year, source))
+    entered = form.entries(source) if form.validate_on_submit() else {}
     if (
-        given
+        entered
         and not form.summary_errors
-        and (done := _save(form, year, source, given, form.fingerprint))
+        and (message := _save_figures(form, year, source, entered, form.fingerprint))
     ):
         return flash_and_redirect(
-            done, "indicator_figures.type_in", year=year, whose=whose, group=group
+            message, "indicator_figures.type_in", year=year, whose=whose, group=group
         )
     return form.render(
         "reporting/indicators/type.html",
-        **_frame(year, whose, group),
+        **_build_page_context(year, whose, group),
         word=_GROUPS[group],
-        asks=ASKS,
-        shown=list(COLUMNS) if group in entries.BY_GENDER else [Gender.ALL],
-        surveyed=source is Source.OWN and queries.surveyed(session, year).intersection(keys),
+        asks=NATIONAL_QUESTIONS,
+        shown=list(COLUMNS) if group in entries.GROUPS_WITH_GENDER else [Gender.ALL],
+        surveyed=source is Source.OWN
+        and queries.list_surveyed_keys(session, year).intersection(keys),
     )
 
 
-@pages.get(f"{_WHOSE}/mall.xlsx")
+@pages.get(f"{_SOURCE_PATH}/mall.xlsx")
 @requires(EDIT_RESULTS)
 def sheet(year: int, whose: str) -> ViewResponse:
     """Download an Excel template with every question, to fill in and paste back."""
     title = f"Indikatorer {year}, {whose}"
-    head, *rows = documents.sheet_to_fill(_SOURCES[whose])
+    head, *rows = documents.build_paste_template(_SOURCES[whose])
     content = table_writer.to_xlsx(title, head, rows, made_on=clock.today())
     return download_xlsx(content, title)

@@ -18,21 +18,27 @@ from app.reporting.surveys.domain import SurveyState
 site = Blueprint("public_results", __name__, url_prefix="/resultat")
 
 
-def _chosen(year: int) -> dict[str, Offer]:
+def _get_public_offers_or_404(year: int) -> dict[str, Offer]:
     """Return a year's published offers that still exist; NotFound if none were chosen."""
-    keys = queries.chosen(db.session()).get(year)
+    keys = queries.map_public_keys_by_year(db.session()).get(year)
     if not keys:
         raise NotFound
-    return {key: one for key, one in services.offers(db.session(), year).items() if key in keys}
+    return {
+        key: offer for key, offer in services.map_offers(db.session(), year).items() if key in keys
+    }
 
 
 @site.get("")
 @requires(PUBLIC)
 def index() -> ViewResponse:
     """Show the public results of the latest year that has any."""
-    years = queries.chosen(db.session())
-    shown = (year for year in years if not all(offer.is_empty for offer in _chosen(year).values()))
-    latest = next(shown, None)
+    years = queries.map_public_keys_by_year(db.session())
+    non_empty_years = (
+        year
+        for year in years
+        if not all(offer.is_empty for offer in _get_public_offers_or_404(year).values())
+    )
+    latest = next(non_empty_years, None)
     return (
         year(latest)
         if latest
@@ -48,12 +54,12 @@ def year(year: int) -> ViewResponse:
         "reporting/indicators/public.html",
         year=year,
         parts=[
-            PanelLink(one.title, url_for("public_results.part", year=year, key=key), one.note)
-            for key, one in _chosen(year).items()
+            PanelLink(offer.title, url_for("public_results.part", year=year, key=key), offer.note)
+            for key, offer in _get_public_offers_or_404(year).items()
         ],
         years=[
-            (one, url_for("public_results.year", year=one), one == year)
-            for one in queries.chosen(db.session())
+            (public_year, url_for("public_results.year", year=public_year), public_year == year)
+            for public_year in queries.map_public_keys_by_year(db.session())
         ],
     )
 
@@ -62,7 +68,7 @@ def year(year: int) -> ViewResponse:
 @requires(PUBLIC)
 def part(year: int, key: str) -> ViewResponse:
     """Show one published part of a year's results, without a login."""
-    offer = db.or_404(_chosen(year).get(key))
+    offer = db.or_404(_get_public_offers_or_404(year).get(key))
     chapters = offer.chapters()
     return render_template(
         "reporting/indicators/public_part.html",
@@ -77,8 +83,8 @@ def part(year: int, key: str) -> ViewResponse:
 @requires(PUBLIC)
 def excel(year: int, key: str) -> ViewResponse:
     """Download the tables of a published part as an Excel file."""
-    offer = db.or_404(_chosen(year).get(key))
-    tables = report.sheets(offer.chapters())
+    offer = db.or_404(_get_public_offers_or_404(year).get(key))
+    tables = report.build_workbook_tables(offer.chapters())
     if not tables:
         raise NotFound
     return download_xlsx(
@@ -91,32 +97,41 @@ def excel(year: int, key: str) -> ViewResponse:
 def publish(year: int) -> ViewResponse:
     """Let the office preview each publishable part and choose which are public."""
     session = db.session()
-    offers, chosen = services.offers(session, year), queries.chosen(session).get(year, [])
-    closed = [
-        one
-        for one in surveys.every(session)
-        if one.year in {year, year - 1} and one.state is SurveyState.CLOSED
+    offers, chosen = (
+        services.map_offers(session, year),
+        queries.map_public_keys_by_year(session).get(year, []),
+    )
+    closed_surveys = [
+        survey
+        for survey in surveys.list_surveys(session)
+        if survey.year in {year, year - 1} and survey.state is SurveyState.CLOSED
     ]
     form = PublicForm(data={"keys": chosen})
-    form.keys.choices = {key: one.title for key, one in offers.items()}
-    knows = form.knows_of({one.id: one.title for one in closed})
-    may_publish = form.may_publish(chosen, queries.count_choices(session, year))
+    form.keys.choices = {key: offer.title for key, offer in offers.items()}
+    has_seen_surveys = form.confirm_surveys_seen(
+        {survey.id: survey.title for survey in closed_surveys}
+    )
+    may_publish = form.may_publish(chosen, queries.count_publication_changes(session, year))
     if (
         form.validate_on_submit()
-        and knows
+        and has_seen_surveys
         and may_publish
         and form.run_service(
             services.choose_public, actor=require_actor(), year=year, keys=form.keys.data or ()
         )
     ):
-        told = "Valet är sparat och syns nu för alla." if form.keys.data else "Inget är publicerat."
-        return flash_and_redirect(told, "indicators.publish", year=year)
-    waiting = [one.title for one in closed if {OVERVIEW, DETAILS} & {*chosen}]
+        message = (
+            "Valet är sparat och syns nu för alla." if form.keys.data else "Inget är publicerat."
+        )
+        return flash_and_redirect(message, "indicators.publish", year=year)
+    unpublished_titles = [
+        survey.title for survey in closed_surveys if {OVERVIEW, DETAILS} & {*chosen}
+    ]
     return form.render(
         "reporting/indicators/publish.html",
         year=year,
         offers=offers,
-        notes={key: one.note for key, one in offers.items()},
+        notes={key: offer.note for key, offer in offers.items()},
         chosen=chosen,
-        waiting=waiting,
+        waiting=unpublished_titles,
     )

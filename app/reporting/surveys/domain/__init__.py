@@ -72,8 +72,8 @@ SENTENCES = {
     ),
     "paste.number": "”{cell}” är inget antal. Klistra in hela tal, inte procent.",
 }
-MOST_ANSWERS = 10
-_BAD = re.compile(
+MAX_ANSWERS = 10
+_NEGATIVE_ANSWER = re.compile(
     r"\b(?:nej|aldrig|sällan|inte|ej|ing(?:en|et|a)|dålig|missnöjd|sämre|sämst|svår|otrygg|lågt?)"
     r"(?:t|a)?\b",
     re.IGNORECASE,
@@ -147,8 +147,8 @@ class SurveyEvent(StrEnum):
     WITHDRAW = "withdraw"
 
 
-COUNTED = (SurveyState.CLOSED, SurveyState.PUBLISHED)
-TAGS = {
+COUNTED_STATES = (SurveyState.CLOSED, SurveyState.PUBLISHED)
+STATE_TAGS = {
     SurveyState.DRAFT: ("draft", "Utkast"),
     SurveyState.OPEN: ("current", "Öppen"),
     SurveyState.CLOSED: ("locked", "Stängd"),
@@ -165,15 +165,15 @@ class Readiness:
     overdue: bool
 
 
-def _has_links(facts: Readiness) -> str | None:
+def _check_has_links(facts: Readiness) -> str | None:
     return None if facts.linked else "survey.no_links"
 
 
-def _has_questions(facts: Readiness) -> str | None:
+def _check_has_questions(facts: Readiness) -> str | None:
     return None if facts.asked and facts.linked <= facts.asked else "survey.no_questions"
 
 
-def _has_time(facts: Readiness) -> str | None:
+def _check_not_overdue(facts: Readiness) -> str | None:
     return "survey.overdue" if facts.overdue else None
 
 
@@ -186,7 +186,7 @@ SURVEY_MACHINE: StateMachine[SurveyState, SurveyEvent, Readiness] = StateMachine
             SurveyState.DRAFT,
             SurveyEvent.OPEN,
             SurveyState.OPEN,
-            (_has_questions, _has_links, _has_time),
+            (_check_has_questions, _check_has_links, _check_not_overdue),
         ),
         Transition(SurveyState.OPEN, SurveyEvent.CLOSE, SurveyState.CLOSED),
         Transition(SurveyState.CLOSED, SurveyEvent.PUBLISH, SurveyState.PUBLISHED),
@@ -200,26 +200,34 @@ def is_overdue(last_day: date | None, today: date) -> bool:
     return last_day is not None and last_day < today
 
 
-def questions_to(group: str, questions: Sequence[AskedQuestion]) -> list[AskedQuestion]:
+def filter_group_questions(group: str, questions: Sequence[AskedQuestion]) -> list[AskedQuestion]:
     """Return a group's questions, in their order."""
-    return [one for one in questions if one.group == group]
+    return [question for question in questions if question.group == group]
 
 
 def seems_best_first(answers: Sequence[str]) -> bool:
     """Return whether the answers seem ordered best first, as in "Ja, Delvis, Nej"."""
-    graded = [one for one in answers if not _NO_GRADE.search(one)]
-    return bool(graded and _BAD.search(graded[-1]) and not _BAD.search(graded[0]))
+    graded = [answer for answer in answers if not _NO_GRADE.search(answer)]
+    return bool(
+        graded and _NEGATIVE_ANSWER.search(graded[-1]) and not _NEGATIVE_ANSWER.search(graded[0])
+    )
 
 
-def check_question(question: AskedQuestion, others: Sequence[AskedQuestion]) -> None:
+def require_valid_question(question: AskedQuestion, others: Sequence[AskedQuestion]) -> None:
     """Refuse a question that cannot be answered or counted, or that its group has already."""
-    different = len({one.casefold() for one in question.answers})
-    if different != len(question.answers) or not 1 < different <= MOST_ANSWERS:
+    distinct_count = len({answer.casefold() for answer in question.answers})
+    if distinct_count != len(question.answers) or not 1 < distinct_count <= MAX_ANSWERS:
         raise DomainError("survey.answers", field="answers")
-    if not 0 <= question.positive < different:
-        raise DomainError("survey.positive", field="positive", most=different - 1)
-    if question.positive and (aside := next(filter(_NO_GRADE.search, question.answers), "")):
-        raise DomainError("survey.no_grade", field="answers", answer=aside)
-    beside = [one for one in questions_to(question.group, others) if one.key != question.key]
-    if question.text.casefold() in {one.text.casefold() for one in beside}:
+    if not 0 <= question.positive < distinct_count:
+        raise DomainError("survey.positive", field="positive", most=distinct_count - 1)
+    if question.positive and (
+        ungraded_answer := next(filter(_NO_GRADE.search, question.answers), "")
+    ):
+        raise DomainError("survey.no_grade", field="answers", answer=ungraded_answer)
+    siblings = [
+        other
+        for other in filter_group_questions(question.group, others)
+        if other.key != question.key
+    ]
+    if question.text.casefold() in {other.text.casefold() for other in siblings}:
         raise DomainError("survey.question_twice", field="text")

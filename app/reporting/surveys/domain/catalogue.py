@@ -84,10 +84,10 @@ SCALES = {"often": OFTEN, "much": MUCH, "yes": YES}
 _MUCH_OF_THREE = Scale(MUCH.answers, 3)
 
 
-def _ask(key: str, scale: Scale, text: str, told: str = "") -> AskedQuestion:
+def _build_question(key: str, scale: Scale, text: str, help_text: str = "") -> AskedQuestion:
     """Return a question whose key is "indicator.group", with ".2" for the indicator's second."""
     indicator, group, *_ = key.split(".")
-    return AskedQuestion(key, group, text, scale.answers, scale.positive, int(indicator), told)
+    return AskedQuestion(key, group, text, scale.answers, scale.positive, int(indicator), help_text)
 
 
 _IF_PLANNED = "Svara bara om ni har börjat planera."
@@ -104,131 +104,143 @@ _STRUCTURES = (
 _STATISTICS = "Används könsuppdelad statistik i planering, beslut och prioriteringar?"
 
 QUESTIONS = (
-    _ask("1.ongoing", OFTEN, "Får du stödet på ett sätt som är till stor nytta för dig?"),
-    _ask("2.ongoing", OFTEN, "Är du med och bestämmer vilket stöd du skall få?"),
-    _ask("3.ongoing", OFTEN, "Får stödet ta den tid du behöver?"),
-    _ask("4.ongoing", YES, "Stödjer insatsen dig i kontakten med myndigheterna och vården?"),
-    _ask("5.ongoing", MUCH, _COPING),
-    _ask("7.ongoing", _MUCH_OF_THREE, _READY),
-    _ask("9.ongoing", MUCH, "Tar personalen tillvara dina erfarenheter, kunskaper och synpunkter?"),
-    _ask("1.ended", OFTEN, "Har du fått stöd på ett sätt som är till stor nytta för dig?"),
-    _ask("2.ended", OFTEN, "Har du fått vara med och bestämma vilket stöd som du får/har fått?"),
-    _ask("3.ended", OFTEN, "Har stödet fått ta den tid du behövt?"),
-    _ask("4.ended", YES, "Har insatsen stöttat dig i kontakten med myndigheterna och vården?"),
-    _ask("5.ended", MUCH, _COPING),
-    _ask("7.ended", _MUCH_OF_THREE, _READY),
-    _ask(
+    _build_question(
+        "1.ongoing", OFTEN, "Får du stödet på ett sätt som är till stor nytta för dig?"
+    ),
+    _build_question("2.ongoing", OFTEN, "Är du med och bestämmer vilket stöd du skall få?"),
+    _build_question("3.ongoing", OFTEN, "Får stödet ta den tid du behöver?"),
+    _build_question(
+        "4.ongoing", YES, "Stödjer insatsen dig i kontakten med myndigheterna och vården?"
+    ),
+    _build_question("5.ongoing", MUCH, _COPING),
+    _build_question("7.ongoing", _MUCH_OF_THREE, _READY),
+    _build_question(
+        "9.ongoing", MUCH, "Tar personalen tillvara dina erfarenheter, kunskaper och synpunkter?"
+    ),
+    _build_question(
+        "1.ended", OFTEN, "Har du fått stöd på ett sätt som är till stor nytta för dig?"
+    ),
+    _build_question(
+        "2.ended", OFTEN, "Har du fått vara med och bestämma vilket stöd som du får/har fått?"
+    ),
+    _build_question("3.ended", OFTEN, "Har stödet fått ta den tid du behövt?"),
+    _build_question(
+        "4.ended", YES, "Har insatsen stöttat dig i kontakten med myndigheterna och vården?"
+    ),
+    _build_question("5.ended", MUCH, _COPING),
+    _build_question("7.ended", _MUCH_OF_THREE, _READY),
+    _build_question(
         "9.ended",
         MUCH,
         "Har personalen tagit tillvara dina erfarenheter, kunskaper och synpunkter?",
     ),
-    _ask(
+    _build_question(
         "6.ended",
         YES,
         "Har ni påbörjat en planering för vad som skall hända efter att nuvarande stöd har "
         "upphört?",
     ),
-    _ask("6.ended.2", MUCH, _PLANNED, _IF_PLANNED),
-    _ask(
+    _build_question("6.ended.2", MUCH, _PLANNED, _IF_PLANNED),
+    _build_question(
         "6.ended.3", MUCH, "Kommer det som är planerat att påbörjas inom rimlig tid?", _IF_PLANNED
     ),
-    _ask("3.staff", OFTEN, "Får stödet som ni ger ta den tid som behövs?"),
-    _ask("6.staff", MUCH, _PLANNED),
-    _ask(
+    _build_question("3.staff", OFTEN, "Får stödet som ni ger ta den tid som behövs?"),
+    _build_question("6.staff", MUCH, _PLANNED),
+    _build_question(
         "8.staff",
         OFTEN,
         "Upplever du att de du samverkar med hos andra myndigheter lyssnar på dig?",
     ),
-    _ask(
+    _build_question(
         "8.staff.2",
         OFTEN,
         "Upplever du att de du samverkar med hos andra myndigheter vet vad du kan tillföra?",
     ),
-    _ask(
+    _build_question(
         "9.staff",
         MUCH,
         "Tas erfarenheter, kunskaper och synpunkter från deltagare systematiskt tillvara?",
     ),
-    _ask(
+    _build_question(
         "10.staff",
         MUCH,
         "Har ni rutiner för att samarbeta med andra aktörer i arbetet när det gäller insatser för"
         " deltagarna?",
     ),
-    _ask("12.staff", MUCH, _STRUCTURES),
-    _ask(
+    _build_question("12.staff", MUCH, _STRUCTURES),
+    _build_question(
         "13.staff",
         MUCH,
         "Omfattas det synsätt ni har angående människors resurser och möjligheter av alla i den "
         "samordnade insatsen?",
     ),
-    _ask(
+    _build_question(
         "13.staff.2",
         MUCH,
         "Fungerar de olika arbetssätt ni har i den samordnade insatsen bra tillsammans?",
     ),
-    _ask(
+    _build_question(
         "16.staff",
         MUCH,
         "Har ni rutiner för att arbeta med jämställdhet, jämlikhet och mångfald i insatsen?",
     ),
-    _ask(
+    _build_question(
         "16.staff.2",
         MUCH,
         "Avsätts tid för lärande och reflektion kopplat till jämställdhet, jämlikhet och mångfald?",
     ),
-    _ask(
+    _build_question(
         "9.managers",
         MUCH,
         "Tas erfarenheter, kunskaper och synpunkter från brukarorganisationer systematiskt "
         "tillvara?",
     ),
-    _ask(
+    _build_question(
         "9.managers.2",
         MUCH,
         "Medverkar individer med samordnade rehabiliteringsbehov i utvecklingen av insatsen?",
     ),
-    _ask(
+    _build_question(
         "10.managers",
         MUCH,
         "Har er samverkansgrupp ett strukturerat samarbete med aktörer utöver de som är medlemmar"
         " i samordningsförbundet?",
     ),
-    _ask("12.managers", MUCH, _STRUCTURES),
-    _ask(
+    _build_question("12.managers", MUCH, _STRUCTURES),
+    _build_question(
         "15.managers",
         MUCH,
         "Används erfarenheter från förbundsfinansierade insatser som underlag för fortsatt "
         "utveckling av samordnad arbetslivsinriktad rehabilitering?",
     ),
-    _ask(
+    _build_question(
         "15.managers.2",
         MUCH,
         "Har erfarenheter från er samverkan lett till att förebyggande insatser utvecklas med "
         "avsikten att samordnad rehabilitering inte ska bli aktuell?",
     ),
-    _ask("16.managers", MUCH, _STATISTICS),
-    _ask(
+    _build_question("16.managers", MUCH, _STATISTICS),
+    _build_question(
         "16.managers.2",
         MUCH,
         "Har ni integrerat jämställdhet, jämlikhet och mångfald i den samverkan som stöds av "
         "samordningsförbundet?",
     ),
-    _ask("12.board", MUCH, _STRUCTURES),
-    _ask(
+    _build_question("12.board", MUCH, _STRUCTURES),
+    _build_question(
         "14.board",
         MUCH,
         "Har ni en strategi för hur ni arbetar med uppföljning och utvärdering av de samordnade "
         "rehabiliteringsinsatserna?",
     ),
-    _ask(
+    _build_question(
         "14.board.2",
         MUCH,
         "Använder ni uppföljning och utvärdering som underlag för att utveckla de samordnade "
         "rehabiliteringsinsatserna?",
     ),
-    _ask("16.board", MUCH, _STATISTICS),
-    _ask(
+    _build_question("16.board", MUCH, _STATISTICS),
+    _build_question(
         "16.board.2",
         MUCH,
         "Har ni integrerat jämställdhet, jämlikhet och mångfald i förbundets verksamhetsplanering?",
@@ -236,11 +248,11 @@ QUESTIONS = (
 )
 # The source wants the referrers' view on indicator 6, and has no question to them.
 SUGGESTED = (AskedQuestion("own.referrers", "referrers", _PLANNED, MUCH.answers, MUCH.positive, 6),)
-NATIONAL = {one.key: one for one in QUESTIONS}
+NATIONAL = {question.key: question for question in QUESTIONS}
 
 
 def is_national(question: AskedQuestion) -> bool:
     """Say whether a question is asked and counted as the catalogue has it."""
-    quoted = NATIONAL.get(question.key)
-    asked = (question.text, question.answers, question.positive)
-    return quoted is not None and asked == (quoted.text, quoted.answers, quoted.positive)
+    national = NATIONAL.get(question.key)
+    wording = (question.text, question.answers, question.positive)
+    return national is not None and wording == (national.text, national.answers, national.positive)

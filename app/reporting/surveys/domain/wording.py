@@ -21,8 +21,8 @@ class Language:
 
 SWEDISH = Language("sv", "svenska", "Svenska")
 LANGUAGES = {
-    one.code: one
-    for one in (
+    language.code: language
+    for language in (
         Language("sq", "albanska", "Shqip"),
         Language("am", "amhariska", "አማርኛ"),
         Language("ar", "arabiska", "العربية", "rtl"),
@@ -92,34 +92,41 @@ GENDER_ANSWERS = {
 }
 
 
-def page_texts(intro: str) -> list[str]:
+def list_page_texts(intro: str) -> list[str]:
     """Return the translatable texts that surround the questions."""
     return [*filter(None, [intro]), *WORDS.values(), *GENDER_ANSWERS.values()]
 
 
-def question_texts(questions: Iterable[AskedQuestion]) -> list[str]:
+def list_question_texts(questions: Iterable[AskedQuestion]) -> list[str]:
     """Return the distinct texts, help texts and answers of some questions."""
-    said = (text for one in questions for text in (one.text, one.help, *one.answers) if text)
-    return list(dict.fromkeys(said))
+    texts = (
+        text
+        for question in questions
+        for text in (question.text, question.help, *question.answers)
+        if text
+    )
+    return list(dict.fromkeys(texts))
 
 
-def field_of(text: str) -> str:
+def translation_field_name(text: str) -> str:
     """Return the name of the field that a Swedish text is translated in."""
     return f"t{sha256(text.encode()).hexdigest()[:12]}"
 
 
-def offered(
+def list_offered_languages(
     translations: Mapping[str, Mapping[str, str]], questions: Iterable[AskedQuestion]
 ) -> list[Language]:
     """Return Swedish, and the languages that some of these questions are translated into."""
-    asked = {one.text for one in questions}
+    question_texts = {question.text for question in questions}
     return [SWEDISH] + [
-        one for code, one in LANGUAGES.items() if not asked.isdisjoint(translations.get(code, ()))
+        language
+        for code, language in LANGUAGES.items()
+        if not question_texts.isdisjoint(translations.get(code, ()))
     ]
 
 
 @dataclass(frozen=True, slots=True)
-class Voice:
+class Translator:
     """Translates Swedish texts into a language; untranslated ones stay Swedish."""
 
     language: Language

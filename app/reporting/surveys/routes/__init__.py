@@ -23,12 +23,12 @@ from app.reporting.surveys.domain import (
     SurveyState,
     counting,
 )
-from app.reporting.surveys.domain.wording import LANGUAGES, page_texts, question_texts
+from app.reporting.surveys.domain.wording import LANGUAGES, list_page_texts, list_question_texts
 from app.reporting.surveys.models import Survey
 from app.reporting.surveys.services import designing
 
 pages = Blueprint("surveys", __name__, url_prefix="/enkater")
-SURVEY = "/<int:year>/<int:survey_id>"
+SURVEY_PATH = "/<int:year>/<int:survey_id>"
 _STEPS = {
     "oppna": (SurveyEvent.OPEN, "Enkäten är öppen. Nu kan länkarna delas ut."),
     "stang": (SurveyEvent.CLOSE, "Enkäten är stängd."),
@@ -37,9 +37,9 @@ _STEPS = {
 }
 
 
-def found(year: int, survey_id: int) -> Survey:
+def get_survey_or_404(year: int, survey_id: int) -> Survey:
     """Return the survey named in the URL; raises NotFound."""
-    survey = queries.survey(db.session(), survey_id)
+    survey = queries.get_survey(db.session(), survey_id)
     if survey.year != year:
         raise NotFound
     return survey
@@ -51,19 +51,28 @@ def address(survey: Survey, page: str = "survey", **values: Any) -> str:
     return url_for(f"surveys.{page}", year=survey.year, survey_id=survey.id, **values)
 
 
-def back(sentence: str, survey: Survey, page: str = "survey", **values: Any) -> ViewResponse:
+def redirect_with_message(
+    message: str, survey: Survey, page: str = "survey", **url_args: Any
+) -> ViewResponse:
     """Flash a message and redirect to one of a survey's pages."""
     return flash_and_redirect(
-        sentence, f"surveys.{page}", year=survey.year, survey_id=survey.id, **values
+        message, f"surveys.{page}", year=survey.year, survey_id=survey.id, **url_args
     )
 
 
-def tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+def list_survey_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """List tasks: overdue surveys for the office, or links to hand out for an owner."""
     if actor.may(HANDLE_SURVEYS):
-        late = queries.overdue(session)
-        return [Task(f"Stäng eller förläng enkäten {one.title}", address(one)) for one in late]
-    own = queries.to_hand_out(session, actor.person_id) if actor.may(domain.HAND_OUT) else ()
+        overdue_surveys = queries.list_overdue_surveys(session)
+        return [
+            Task(f"Stäng eller förläng enkäten {overdue_survey.title}", address(overdue_survey))
+            for overdue_survey in overdue_surveys
+        ]
+    own_links = (
+        queries.list_links_to_hand_out(session, actor.person_id)
+        if actor.may(domain.HAND_OUT)
+        else ()
+    )
     return [
         Task(
             f"Dela ut enkäten och ange antalet tillfrågade: {link.label}",
@@ -71,7 +80,7 @@ def tasks(session: Session, actor: Actor, today: date) -> list[Task]:
             link.survey.last_day,
             mine=True,
         )
-        for link in own
+        for link in own_links
         if not domain.is_overdue(link.survey.last_day, today)
     ]
 
@@ -81,7 +90,9 @@ def tasks(session: Session, actor: Actor, today: date) -> list[Task]:
 def index() -> ViewResponse:
     """List the surveys."""
     return render_template(
-        "reporting/surveys/index.html", surveys=queries.every(db.session()), tags=domain.TAGS
+        "reporting/surveys/index.html",
+        surveys=queries.list_surveys(db.session()),
+        tags=domain.STATE_TAGS,
     )
 
 
@@ -89,106 +100,146 @@ def index() -> ViewResponse:
 @requires(HANDLE_SURVEYS)
 def new() -> ViewResponse:
     """Create a survey from an earlier one, from the national questions, or empty."""
-    earlier = {str(one.id): one for one in queries.every(db.session())}
+    surveys_by_id = {
+        str(earlier_survey.id): earlier_survey
+        for earlier_survey in queries.list_surveys(db.session())
+    }
     year = clock.today().year
-    last = next((key for key, one in earlier.items() if one.year < year), "national")
-    form = forms.NewForm(year=year, title=f"Indikatorenkät {year}", start=last)
+    default_start = next(
+        (key for key, earlier_survey in surveys_by_id.items() if earlier_survey.year < year),
+        "national",
+    )
+    form = forms.NewForm(year=year, title=f"Indikatorenkät {year}", start=default_start)
     form.start.choices = {
         "national": "De nationella indikatorerna",
         "empty": "Inga frågor, jag skriver egna",
-    } | {key: f"En kopia av {one.title}" for key, one in earlier.items()}
-    made = None
+    } | {
+        key: f"En kopia av {earlier_survey.title}" for key, earlier_survey in surveys_by_id.items()
+    }
+    created = None
     if form.validate_on_submit():
-        named: dict[str, Any] = {"year": form.year.data, "title": form.title.data}
-        if source := earlier.get(form.start.data):
-            made = form.run_for_result(services.copy, actor=require_actor(), source=source, **named)
+        title_and_year: dict[str, Any] = {"year": form.year.data, "title": form.title.data}
+        if source := surveys_by_id.get(form.start.data):
+            created = form.run_for_result(
+                services.copy_survey, actor=require_actor(), source=source, **title_and_year
+            )
         else:
             national = form.start.data == "national"
-            made = form.run_for_result(
-                designing.start, actor=require_actor(), national=national, **named
+            created = form.run_for_result(
+                designing.create_standard_survey,
+                actor=require_actor(),
+                national=national,
+                **title_and_year,
             )
-    return back("Utkastet är skapat.", made) if made else form.render("reporting/surveys/new.html")
-
-
-@pages.get(SURVEY)
-@requires(SEE_SURVEYS)
-def survey(year: int, survey_id: int) -> ViewResponse:
-    """Show a survey: its groups, links and languages, and nothing of its answers (rule ANON)."""
-    one, session = found(year, survey_id), db.session()
-    facts, stops = services.readiness(one), []
-    if one.state is SurveyState.DRAFT:
-        stops = domain.SURVEY_MACHINE.blocking_reasons(one.state, SurveyEvent.OPEN, facts)
-    linked = {link.initiative_id for link in one.invitations} - {None}
-    running = queries.with_participants(session, year) if linked else []
-    return render_template(
-        "reporting/surveys/survey.html",
-        survey=one,
-        tags=domain.TAGS,
-        stops=[domain.SENTENCES[code] for code in stops],
-        overdue=facts.overdue,
-        unreached=[group for key, group in one.groups.items() if key in facts.asked - facts.linked],
-        unlinked=[initiative for initiative in running if initiative.id not in linked],
-        overused=queries.list_overused_links(session, one)
-        if one.state is not SurveyState.DRAFT
-        else [],
-        sheets_in=counting.sheets_in,
-        languages=LANGUAGES,
-        texts={*page_texts(one.intro), *question_texts(one.questions)},
-        links=sorted(one.invitations, key=lambda link: list(one.groups).index(link.group)),
-        events=audit_log.list_entries(session, one),
+    return (
+        redirect_with_message("Utkastet är skapat.", created)
+        if created
+        else form.render("reporting/surveys/new.html")
     )
 
 
-@pages.route(f"{SURVEY}/uppgifter", methods=GET_POST)
+@pages.get(SURVEY_PATH)
+@requires(SEE_SURVEYS)
+def survey(year: int, survey_id: int) -> ViewResponse:
+    """Show a survey: its groups, links and languages, and nothing of its answers (rule ANON)."""
+    current_survey, session = get_survey_or_404(year, survey_id), db.session()
+    facts, blocking_codes = services.compute_readiness(current_survey), []
+    if current_survey.state is SurveyState.DRAFT:
+        blocking_codes = domain.SURVEY_MACHINE.blocking_reasons(
+            current_survey.state, SurveyEvent.OPEN, facts
+        )
+    linked_ids = {link.initiative_id for link in current_survey.invitations} - {None}
+    running = queries.list_initiatives_with_participants(session, year) if linked_ids else []
+    return render_template(
+        "reporting/surveys/survey.html",
+        survey=current_survey,
+        tags=domain.STATE_TAGS,
+        stops=[domain.SENTENCES[code] for code in blocking_codes],
+        overdue=facts.overdue,
+        unreached=[
+            group
+            for key, group in current_survey.groups.items()
+            if key in facts.asked - facts.linked
+        ],
+        unlinked=[initiative for initiative in running if initiative.id not in linked_ids],
+        overused=queries.list_overused_links(session, current_survey)
+        if current_survey.state is not SurveyState.DRAFT
+        else [],
+        sheets_in=counting.count_forms,
+        languages=LANGUAGES,
+        texts={
+            *list_page_texts(current_survey.intro),
+            *list_question_texts(current_survey.questions),
+        },
+        links=sorted(
+            current_survey.invitations,
+            key=lambda link: list(current_survey.groups).index(link.group),
+        ),
+        events=audit_log.list_entries(session, current_survey),
+    )
+
+
+@pages.route(f"{SURVEY_PATH}/uppgifter", methods=GET_POST)
 @requires(HANDLE_SURVEYS)
 def details(year: int, survey_id: int) -> ViewResponse:
     """Change the name, the year, the introduction and the last day."""
-    one = found(year, survey_id)
-    form = forms.DetailsForm(obj=one)
-    if form.run_on_submit(services.describe, survey=one):
-        return back("Uppgifterna är sparade.", one)
-    return form.render("reporting/surveys/details.html", survey=one)
+    current_survey = get_survey_or_404(year, survey_id)
+    form = forms.DetailsForm(obj=current_survey)
+    if form.run_on_submit(services.update_details, survey=current_survey):
+        return redirect_with_message("Uppgifterna är sparade.", current_survey)
+    return form.render("reporting/surveys/details.html", survey=current_survey)
 
 
-@pages.route(f"{SURVEY}/steg/<name>", methods=GET_POST)
+@pages.route(f"{SURVEY_PATH}/steg/<name>", methods=GET_POST)
 @requires(HANDLE_SURVEYS)
 def step(year: int, survey_id: int, name: str) -> ViewResponse:
     """Ask for confirmation, then open, close, publish or unpublish a survey."""
-    one, (event, done) = found(year, survey_id), db.or_404(_STEPS.get(name))
-    if event not in domain.SURVEY_MACHINE.allowed_events(one.state):
+    current_survey, (event, message) = (
+        get_survey_or_404(year, survey_id),
+        db.or_404(_STEPS.get(name)),
+    )
+    if event not in domain.SURVEY_MACHINE.allowed_events(current_survey.state):
         return redirect_to("surveys.survey", year=year, survey_id=survey_id)
-    form = VersionForm(version=one.version_id)
+    form = VersionForm(version=current_survey.version_id)
     if form.is_stale():
         return redirect_to("surveys.survey", year=year, survey_id=survey_id)
     if request.method != "POST":
-        asked = services.readiness(one).asked if event is SurveyEvent.OPEN else one.groups
-        unasked = [group.name for key, group in one.groups.items() if key not in asked]
+        asked_groups = (
+            services.compute_readiness(current_survey).asked
+            if event is SurveyEvent.OPEN
+            else current_survey.groups
+        )
+        unasked = [
+            group.name for key, group in current_survey.groups.items() if key not in asked_groups
+        ]
         return render_template(
             "reporting/surveys/step.html",
-            survey=one,
+            survey=current_survey,
             form=form,
             event=event,
             unasked=unasked and join_words(unasked),
         )
     with db.transaction() as session:
-        services.advance(session, actor=require_actor(), survey=one, event=event)
+        services.transition_survey(
+            session, actor=require_actor(), survey=current_survey, event=event
+        )
     if event is SurveyEvent.CLOSE:
         db.truncate_wal()  # two versions of a link's counts differ by one answer
-    return back(done, one)
+    return redirect_with_message(message, current_survey)
 
 
-@pages.route(f"{SURVEY}/ta-bort", methods=GET_POST)
+@pages.route(f"{SURVEY_PATH}/ta-bort", methods=GET_POST)
 @requires(HANDLE_SURVEYS)
 def remove(year: int, survey_id: int) -> ViewResponse:
     """Remove a survey that is not published."""
-    one = found(year, survey_id)
+    current_survey = get_survey_or_404(year, survey_id)
     if request.method != "POST":
         return render_template(
             "reporting/surveys/step.html",
-            survey=one,
-            event="remove" if one.state is SurveyState.DRAFT else "discard",
+            survey=current_survey,
+            event="remove" if current_survey.state is SurveyState.DRAFT else "discard",
         )
     with db.transaction() as session:
-        services.remove(session, actor=require_actor(), survey=one)
+        services.remove_survey(session, actor=require_actor(), survey=current_survey)
     db.truncate_wal()
     return flash_and_redirect("Enkäten är borttagen.", "surveys.index")

@@ -26,17 +26,21 @@ pages = Blueprint("answering", __name__, url_prefix="/svara")
 _TICKET_HALF = 32  # hexadecimal digits: the random number, then its signature
 
 
-def shown(survey: Survey | queries.Link, asked: Questionnaire) -> dict[str, Any]:
+def build_questionnaire_context(
+    survey: Survey | queries.Link, questionnaire: Questionnaire
+) -> dict[str, Any]:
     """Build the template context for a group's questions, in the URL's language."""
-    languages = wording.offered(survey.translations, asked.questions)
-    wanted = (one for one in languages if one.code == request.args.get("sprak"))
-    language = next(wanted, wording.SWEDISH)
+    languages = wording.list_offered_languages(survey.translations, questionnaire.questions)
+    requested = (
+        candidate for candidate in languages if candidate.code == request.args.get("sprak")
+    )
+    language = next(requested, wording.SWEDISH)
     return {
-        "group": asked.group,
-        "questions": asked.questions,
+        "group": questionnaire.group,
+        "questions": questionnaire.questions,
         "intro": survey.intro,
         "languages": languages,
-        "say": wording.Voice(
+        "say": wording.Translator(
             language, survey.translations.get(language.code, {}), list_secret_names(db.session())
         ),
         "words": wording.WORDS,
@@ -44,20 +48,20 @@ def shown(survey: Survey | queries.Link, asked: Questionnaire) -> dict[str, Any]
     }
 
 
-def _link(session: Session, code: str) -> queries.Link:
+def _get_link_or_404(session: Session, code: str) -> queries.Link:
     # tolerate punctuation copied along with the URL
-    return db.or_404(queries.link(session, code.lower().strip().rstrip(".,)")))
+    return db.or_404(queries.find_link_by_code(session, code.lower().strip().rstrip(".,)")))
 
 
 @cache_per_app(maxsize=256)
-def _standing(code: str) -> tuple[str, Questionnaire]:
+def _load_cached_questionnaire(code: str) -> tuple[str, Questionnaire]:
     """Return a link's own code and its questions, which never change once its survey has opened."""
     # Use a separate session: on SQLite the request's one may block all other writers.
-    with db.new_session(read_only=True) as reading:
-        link = _link(reading, code)
+    with db.new_session(read_only=True) as read_session:
+        link = _get_link_or_404(read_session, code)
         if link.state is SurveyState.DRAFT:
             raise DomainError("survey.not_open")  # raising keeps it out of the cache
-        return link.code, queries.questionnaire(reading, link.survey_id, link.group)
+        return link.code, queries.load_questionnaire(read_session, link.survey_id, link.group)
 
 
 def _sign_ticket(code: str, number: str) -> str:
@@ -74,19 +78,19 @@ def _is_signed(code: str, ticket: str) -> bool:
     return hmac.compare_digest(_sign_ticket(code, ticket[:_TICKET_HALF]).encode(), ticket.encode())
 
 
-def _takes_answers(link: queries.Link) -> bool:
+def _accepts_answers(link: queries.Link) -> bool:
     return link.state is SurveyState.OPEN and not domain.is_overdue(link.last_day, clock.today())
 
 
-def _page(name: str, link: queries.Link, **values: Any) -> str:
+def _render_page(name: str, link: queries.Link, **context: Any) -> str:
     if link.state is SurveyState.DRAFT:
-        asked = queries.questionnaire(db.session(), link.survey_id, link.group)
+        questionnaire = queries.load_questionnaire(db.session(), link.survey_id, link.group)
     else:
-        _, asked = _standing(link.code)
+        _, questionnaire = _load_cached_questionnaire(link.code)
     (association,) = ui.association_of_page()
-    values |= shown(link, asked)
+    context |= build_questionnaire_context(link, questionnaire)
     return ui.render_partial(
-        f"reporting/surveys/{name}.html", association=association, link=link, **values
+        f"reporting/surveys/{name}.html", association=association, link=link, **context
     )
 
 
@@ -94,7 +98,7 @@ def _page(name: str, link: queries.Link, **values: Any) -> str:
 def unknown(_error: NotFound) -> ViewResponse:
     """Render a plain-language 404 page for an unknown survey link."""
     page = ui.render_partial(
-        "reporting/surveys/unknown.html", say=wording.Voice(wording.SWEDISH, {}), languages=()
+        "reporting/surveys/unknown.html", say=wording.Translator(wording.SWEDISH, {}), languages=()
     )
     return page, HTTPStatus.NOT_FOUND
 
@@ -104,12 +108,12 @@ def unknown(_error: NotFound) -> ViewResponse:
 @anonymous_view
 def form(code: str) -> ViewResponse:
     """Show the survey form, with a signed ticket so that each form is counted only once."""
-    link = _link(db.session(), code)
-    if not _takes_answers(link):
-        return _page("closed", link)
+    link = _get_link_or_404(db.session(), code)
+    if not _accepts_answers(link):
+        return _render_page("closed", link)
     if queries.is_full(db.session(), link.code):
-        return _page("closed", link, is_full=True), HTTPStatus.TOO_MANY_REQUESTS
-    return _page("answer", link, ticket=_new_ticket(link.code))
+        return _render_page("closed", link, is_full=True), HTTPStatus.TOO_MANY_REQUESTS
+    return _render_page("answer", link, ticket=_new_ticket(link.code))
 
 
 @pages.post("/<code>")
@@ -117,28 +121,36 @@ def form(code: str) -> ViewResponse:
 @anonymous_view
 def send(code: str) -> ViewResponse:
     """Count a submitted survey form, ignoring values that are not valid answers."""
-    sent = request.form
-    ticket = sent.get("ticket", "")
+    formdata = request.form
+    ticket = formdata.get("ticket", "")
     try:
-        code, asked = _standing(code)
+        code, questionnaire = _load_cached_questionnaire(code)
         if not _is_signed(code, ticket):
-            page = _page("answer", _link(db.session(), code), ticket=_new_ticket(code), stale=True)
+            page = _render_page(
+                "answer", _get_link_or_404(db.session(), code), ticket=_new_ticket(code), stale=True
+            )
             return page, HTTPStatus.UNPROCESSABLE_ENTITY
-        if not (chosen := counting.chosen_in(sent, asked.questions)):
-            page = _page("answer", _link(db.session(), code), ticket=ticket, empty=True)
+        if not (chosen := counting.parse_chosen_answers(formdata, questionnaire.questions)):
+            page = _render_page(
+                "answer", _get_link_or_404(db.session(), code), ticket=ticket, empty=True
+            )
             return page, HTTPStatus.UNPROCESSABLE_ENTITY
-        genders = asked.group.genders
-        gender = next((one for one in genders if one == sent.get("kon")), genders[-1])
+        genders = questionnaire.group.genders
+        gender = next(
+            (candidate for candidate in genders if candidate == formdata.get("kon")), genders[-1]
+        )
         with db.transaction() as session:
-            new = answering.answer(session, code=code, gender=gender, chosen=chosen, ticket=ticket)
+            is_new = answering.record_answers(
+                session, code=code, gender=gender, chosen=chosen, ticket=ticket
+            )
     except DomainError as error:
-        link = _link(db.session(), code)
-        if error.code == "survey.link_full" and _takes_answers(link):
-            page = _page("answer", link, ticket=ticket, is_full=True, ticked=sent)
+        link = _get_link_or_404(db.session(), code)
+        if error.code == "survey.link_full" and _accepts_answers(link):
+            page = _render_page("answer", link, ticket=ticket, is_full=True, ticked=formdata)
             return page, HTTPStatus.TOO_MANY_REQUESTS
-        return _page("closed", link, lost=True), HTTPStatus.CONFLICT
+        return _render_page("closed", link, lost=True), HTTPStatus.CONFLICT
     language = request.args.get("sprak")
-    return redirect_to("answering.thanks", code=code, sprak=language, igen=None if new else 1)
+    return redirect_to("answering.thanks", code=code, sprak=language, igen=None if is_new else 1)
 
 
 @pages.get("/<code>/tack")
@@ -146,4 +158,6 @@ def send(code: str) -> ViewResponse:
 @anonymous_view
 def thanks(code: str) -> ViewResponse:
     """Show the thank-you page, ready for the next respondent."""
-    return _page("thanks", _link(db.session(), code), again="igen" in request.args)
+    return _render_page(
+        "thanks", _get_link_or_404(db.session(), code), again="igen" in request.args
+    )

@@ -18,11 +18,11 @@ from app.reporting.surveys import domain, queries
 from app.reporting.surveys.domain import AskedQuestion, Group, SurveyEvent, SurveyState, counting
 from app.reporting.surveys.models import Survey, SurveyInvitation, SurveyQuestion
 
-note = audit_log.Recorder("survey")
+record_audit = audit_log.Recorder("survey")
 # no characters that are easily confused on paper
-_LETTERS = "abcdefghjkmnpqrstuvwxyz23456789"
-_CODE = 10
-_DONE = {
+_CODE_ALPHABET = "abcdefghjkmnpqrstuvwxyz23456789"
+_CODE_LENGTH = 10
+_EVENT_VERBS = {
     SurveyEvent.OPEN: "öppnade",
     SurveyEvent.CLOSE: "stängde",
     SurveyEvent.PUBLISH: "publicerade",
@@ -30,16 +30,16 @@ _DONE = {
 }
 
 
-def lock(session: Session, survey: Survey, *, draft: bool = False) -> None:
+def lock_editable_survey(session: Session, survey: Survey, *, draft: bool = False) -> None:
     """Lock a survey; reject it if published or, with ``draft``, if it is not a draft."""
-    queries.lock(session, survey)
+    queries.lock_survey_row(session, survey)
     if draft and survey.state is not SurveyState.DRAFT:
         raise DomainError("survey.not_draft")
     if survey.state is SurveyState.PUBLISHED:
         raise DomainError("survey.published")
 
 
-def create(
+def create_survey(
     session: Session,
     *,
     actor: Actor,
@@ -50,41 +50,50 @@ def create(
 ) -> Survey:
     """Make a draft that has no links yet; raises ``survey.twice``."""
     require_no_personal_numbers(title=title)
-    if queries.named(session, year, title):
+    if queries.find_survey_by_title(session, year, title):
         raise DomainError("survey.twice", field="title")
-    made = Survey(year=year, title=title, group_list=[asdict(one) for one in groups])
-    made.question_rows = [
-        SurveyQuestion(place=at, **asdict(one)) for at, one in enumerate(questions)
+    survey = Survey(year=year, title=title, group_list=[asdict(group) for group in groups])
+    survey.question_rows = [
+        SurveyQuestion(place=position, **asdict(question))
+        for position, question in enumerate(questions)
     ]
-    session.add(made)
-    note(session, actor, made, "created", f"skapade enkäten {title} för {year}")
-    return made
+    session.add(survey)
+    record_audit(session, actor, survey, "created", f"skapade enkäten {title} för {year}")
+    return survey
 
 
-def copy(session: Session, *, actor: Actor, source: Survey, year: int, title: str) -> Survey:
+def copy_survey(session: Session, *, actor: Actor, source: Survey, year: int, title: str) -> Survey:
     """Create a draft from an earlier survey, with new links to its own year's initiatives."""
     groups, questions = source.groups.values(), source.questions
-    made = create(session, actor=actor, year=year, title=title, groups=groups, questions=questions)
-    made.intro, made.translations = source.intro, source.translations
+    survey = create_survey(
+        session, actor=actor, year=year, title=title, groups=groups, questions=questions
+    )
+    survey.intro, survey.translations = source.intro, source.translations
     for group in dict.fromkeys(link.group for link in source.invitations):
-        earlier = [link for link in source.invitations if link.group == group]
-        names = [link.name for link in earlier if link.initiative_id is None]
-        link_group(session, made, group, names, by_initiative=len(names) < len(earlier))
-    return made
+        source_links = [link for link in source.invitations if link.group == group]
+        names = [link.name for link in source_links if link.initiative_id is None]
+        create_group_links(
+            session, survey, group, names, by_initiative=len(names) < len(source_links)
+        )
+    return survey
 
 
-def link_group(
+def create_group_links(
     session: Session, survey: Survey, group: str, names: Iterable[str], *, by_initiative: bool
 ) -> None:
     """Create a group's links: named ones, one per initiative, or else a single one."""
-    running = queries.with_participants(session, survey.year) if by_initiative else ()
-    parts = dict.fromkeys(names) | {one.name: one.id for one in running}
-    for name, initiative_id in (parts or {"": None}).items():
+    running = (
+        queries.list_initiatives_with_participants(session, survey.year) if by_initiative else ()
+    )
+    initiative_ids_by_name = dict.fromkeys(names) | {
+        initiative.name: initiative.id for initiative in running
+    }
+    for name, initiative_id in (initiative_ids_by_name or {"": None}).items():
         add_link(survey, group, initiative_id, name)
     session.flush()
 
 
-def describe(
+def update_details(
     session: Session,
     *,
     actor: Actor,
@@ -96,25 +105,27 @@ def describe(
     last_day: date | None,
 ) -> None:
     """Update a survey's details; raises ``survey.twice``, ``.published`` or a conflict."""
-    lock(session, survey)
+    lock_editable_survey(session, survey)
     require_no_personal_numbers(title=title, intro=intro)
-    if queries.named(session, year, title) not in {None, survey}:
+    if queries.find_survey_by_title(session, year, title) not in {None, survey}:
         raise DomainError("survey.twice", field="title")
     values = {"year": year, "title": title, "intro": intro, "last_day": last_day}
     labels = {"title": "Namn", "intro": "Inledning"}
-    if earlier := editing.save(session, survey, values, version=version, labels=labels):
-        note(session, actor, survey, "described", f"ändrade uppgifterna om {title}", **earlier)
+    if changes := editing.save(session, survey, values, version=version, labels=labels):
+        record_audit(
+            session, actor, survey, "described", f"ändrade uppgifterna om {title}", **changes
+        )
 
 
-def remove(session: Session, *, actor: Actor, survey: Survey) -> None:
+def remove_survey(session: Session, *, actor: Actor, survey: Survey) -> None:
     """Remove a survey with all its counts, a trial for instance; raises ``survey.published``."""
-    lock(session, survey)
-    what = "utkastet" if survey.state is SurveyState.DRAFT else "alla svar och enkäten"
-    note(session, actor, survey, "removed", f"tog bort {what} {survey.title}", gone=True)
+    lock_editable_survey(session, survey)
+    subject = "utkastet" if survey.state is SurveyState.DRAFT else "alla svar och enkäten"
+    record_audit(session, actor, survey, "removed", f"tog bort {subject} {survey.title}", gone=True)
     session.delete(survey)
 
 
-def invite(
+def create_invitation(
     session: Session,
     *,
     actor: Actor,
@@ -129,46 +140,46 @@ def invite(
     Raises:
         DomainError: ``survey.group_unasked``, ``.link_twice``, ``.published``.
     """
-    lock(session, survey)
-    if not domain.questions_to(group, survey.questions):
+    lock_editable_survey(session, survey)
+    if not domain.filter_group_questions(group, survey.questions):
         raise DomainError("survey.group_unasked", field="group")
     require_no_personal_numbers(name=name)
     if initiative_id:
         name = initiatives.get_initiative(session, initiative_id).name
-    if any((one.group, one.name) == (group, name) for one in survey.invitations):
+    if any((existing.group, existing.name) == (group, name) for existing in survey.invitations):
         raise DomainError("survey.link_twice")
     link = add_link(survey, group, initiative_id, name)
     link.asked = link.asked_by_office = asked
     if survey.state is not SurveyState.DRAFT:
-        _lay_out(link)
-    note(session, actor, survey, "invited", f"lade till länken {link.label}")
+        _initialize_counts(link)
+    record_audit(session, actor, survey, "invited", f"lade till länken {link.label}")
     return link
 
 
 def add_link(survey: Survey, group: str, initiative_id: int | None, name: str) -> SurveyInvitation:
     """Append a link with a new random code; the caller writes the audit entry."""
-    code = "".join(secrets.choice(_LETTERS) for _ in range(_CODE))
+    code = "".join(secrets.choice(_CODE_ALPHABET) for _ in range(_CODE_LENGTH))
     link = SurveyInvitation(group=group, initiative_id=initiative_id, name=name, code=code)
     survey.invitations.append(link)
     return link
 
 
-def _lay_out(link: SurveyInvitation) -> None:
+def _initialize_counts(link: SurveyInvitation) -> None:
     """Store all counts as zeros before anybody answers (rule ANON)."""
-    questions = domain.questions_to(link.group, link.survey.questions)
-    link.counts = counting.nothing(link.survey.groups[link.group], questions)
+    questions = domain.filter_group_questions(link.group, link.survey.questions)
+    link.counts = counting.build_zero_counts(link.survey.groups[link.group], questions)
 
 
 def remove_link(session: Session, *, actor: Actor, link: SurveyInvitation) -> None:
     """Remove a link and its counts; not after closing, when the difference would reveal them."""
     survey = link.survey
-    lock(session, survey)
+    lock_editable_survey(session, survey)
     if survey.state is SurveyState.CLOSED:
         raise DomainError("survey.closed")
     if link not in survey.invitations:
         raise NotFound
-    note(session, actor, survey, "uninvited", f"tog bort länken {link.label}")
-    survey.invitations = [one for one in survey.invitations if one is not link]
+    record_audit(session, actor, survey, "uninvited", f"tog bort länken {link.label}")
+    survey.invitations = [other for other in survey.invitations if other is not link]
 
 
 def set_asked(session: Session, *, actor: Actor, link: SurveyInvitation, asked: int | None) -> None:
@@ -177,36 +188,38 @@ def set_asked(session: Session, *, actor: Actor, link: SurveyInvitation, asked: 
     Raises:
         DomainError: ``survey.published``; ``survey.over_ceiling`` on ``asked``.
     """
-    lock(session, link.survey)
+    lock_editable_survey(session, link.survey)
     if actor.may(domain.HANDLE_SURVEYS):
         link.asked_by_office = asked
     elif asked and asked > link.max_web_answers:
         raise DomainError("survey.over_ceiling", field="asked", most=link.max_web_answers)
     if asked != link.asked:
-        before, link.asked = link.asked, asked
-        told = f"angav {'inget antal' if asked is None else asked} tillfrågade: {link.label}"
-        note(session, actor, link.survey, "asked", told, before=before)
+        previous, link.asked = link.asked, asked
+        message = f"angav {'inget antal' if asked is None else asked} tillfrågade: {link.label}"
+        record_audit(session, actor, link.survey, "asked", message, before=previous)
 
 
-def readiness(survey: Survey) -> domain.Readiness:
+def compute_readiness(survey: Survey) -> domain.Readiness:
     """Return what decides whether the survey can be opened."""
     return domain.Readiness(
-        asked=frozenset(one.group for one in survey.question_rows),
-        linked=frozenset(one.group for one in survey.invitations),
+        asked=frozenset(question.group for question in survey.question_rows),
+        linked=frozenset(link.group for link in survey.invitations),
         overdue=domain.is_overdue(survey.last_day, clock.today()),
     )
 
 
-def advance(session: Session, *, actor: Actor, survey: Survey, event: SurveyEvent) -> None:
+def transition_survey(
+    session: Session, *, actor: Actor, survey: Survey, event: SurveyEvent
+) -> None:
     """Open, close, publish or unpublish a survey (rule ANON)."""
-    queries.lock(session, survey)
-    done = f"{_DONE[event]} enkäten {survey.title}"
+    queries.lock_survey_row(session, survey)
+    message = f"{_EVENT_VERBS[event]} enkäten {survey.title}"
     audit_log.Transitioner(domain.SURVEY_MACHINE)(
-        session, actor, survey, event, done, readiness(survey)
+        session, actor, survey, event, message, compute_readiness(survey)
     )
     if event is SurveyEvent.OPEN:
         for link in survey.invitations:
-            _lay_out(link)
+            _initialize_counts(link)
     # This also waits for the answers that are being counted: none arrives after the closing.
     links = update(SurveyInvitation).where(SurveyInvitation.survey_id == survey.id)
     session.execute(links.values(marks=""))

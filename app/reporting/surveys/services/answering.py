@@ -18,18 +18,20 @@ from app.reporting.surveys import domain
 from app.reporting.surveys.domain import SurveyState, counting
 from app.reporting.surveys.domain.counting import SHEETS, Counts
 from app.reporting.surveys.models import Survey, SurveyBundle, SurveyInvitation
-from app.reporting.surveys.services import lock, note
+from app.reporting.surveys.services import lock_editable_survey, record_audit
 
 # Built once and run without the ORM's entity tracking: thousands may answer at once.
-_THIS = SurveyInvitation.code == bindparam("link")  # an id may be used again after a removal
-_KEPT = (
+_IS_THIS_LINK = SurveyInvitation.code == bindparam(
+    "link"
+)  # an id may be used again after a removal
+_SELECT_COUNTS_FOR_UPDATE = (
     select(SurveyInvitation.counts, SurveyInvitation.marks, SurveyInvitation.asked_by_office)
-    .where(_THIS)
+    .where(_IS_THIS_LINK)
     .with_for_update()
 )
-_ADDED = update(SurveyInvitation).where(_THIS)
+_UPDATE_COUNTS = update(SurveyInvitation).where(_IS_THIS_LINK)
 # Runs while we hold the link's lock, so a closing has either happened or waits for us.
-_ADDED_IF_OPEN = _ADDED.where(
+_UPDATE_COUNTS_IF_OPEN = _UPDATE_COUNTS.where(
     exists().where(
         Survey.id == SurveyInvitation.survey_id,
         Survey.state == SurveyState.OPEN,
@@ -38,7 +40,7 @@ _ADDED_IF_OPEN = _ADDED.where(
 )
 
 
-def answer(
+def record_answers(
     session: Session, *, code: str, gender: Gender, chosen: Mapping[str, int], ticket: str
 ) -> bool:
     """Add one person's answers to the counts; return False if the form was already counted.
@@ -48,51 +50,73 @@ def answer(
     Raises:
         DomainError: ``survey.not_open``, ``.link_full``.
     """
-    added = _added(session, code, counting.one_sheet(gender, chosen), ticket, is_on_web=True)
-    if added is None:
+    update_params = _lock_and_add_counts(
+        session, code, counting.build_single_form_counts(gender, chosen), ticket, is_on_web=True
+    )
+    if update_params is None:
         return False
-    if not session.connection().execute(_ADDED_IF_OPEN, added | {"today": clock.today()}).rowcount:
+    if (
+        not session.connection()
+        .execute(_UPDATE_COUNTS_IF_OPEN, update_params | {"today": clock.today()})
+        .rowcount
+    ):
         raise DomainError("survey.not_open")
     return True
 
 
-def _added(
+def _lock_and_add_counts(
     session: Session, code: str, counts: Counts, ticket: str, *, is_on_web: bool = False
 ) -> dict[str, Any] | None:
     """Lock a link and return the update parameters adding the counts; None for a used ticket."""
-    this = {"link": code}
-    so_far, earlier, asked = db.or_404(session.connection().execute(_KEPT, this).first())
-    marks = counting.marked(earlier, ticket)
-    if marks and is_on_web and counting.sheets_in(so_far) >= counting.max_web_answers(asked):
+    link_param = {"link": code}
+    stored_counts, stored_marks, asked_by_office = db.or_404(
+        session.connection().execute(_SELECT_COUNTS_FOR_UPDATE, link_param).first()
+    )
+    marks = counting.add_ticket_mark(stored_marks, ticket)
+    if (
+        marks
+        and is_on_web
+        and counting.count_forms(stored_counts) >= counting.max_web_answers(asked_by_office)
+    ):
         raise DomainError("survey.link_full")
-    return this | {"counts": counting.together(so_far, counts), "marks": marks} if marks else None
+    return (
+        link_param | {"counts": counting.merge_counts(stored_counts, counts), "marks": marks}
+        if marks
+        else None
+    )
 
 
-def _check(link: SurveyInvitation, counts: Counts) -> int:
+def _validate_bundle_counts(link: SurveyInvitation, counts: Counts) -> int:
     """Validate a bundle's entered counts, and return the number of forms."""
     if link.survey.state is SurveyState.DRAFT:
         raise DomainError("survey.not_opened")
-    if counting.faults(counts, domain.questions_to(link.group, link.survey.questions)):
+    if counting.find_invalid_rows(
+        counts, domain.filter_group_questions(link.group, link.survey.questions)
+    ):
         raise DomainError("survey.counts")
-    if not (sheets := counting.sheets_in(counts)):
+    if not (form_count := counting.count_forms(counts)):
         raise DomainError("survey.no_sheets")
     if not any(any(row) for rows in counts.values() for key, row in rows.items() if key != SHEETS):
         raise DomainError("survey.no_ticks")
-    return sheets
+    return form_count
 
 
-def _refuse_few(session: Session, survey: Survey, before: Counts, after: Counts) -> None:
+def _require_no_small_change(
+    session: Session, survey: Survey, before: Counts, after: Counts
+) -> None:
     """Reject a change after closing that would reveal a small group (rules ANON, SMALL)."""
-    least = organisation.get_charter(session).smallest_answers
-    if survey.state is SurveyState.CLOSED and counting.gives_away(before, after, least):
-        raise DomainError("survey.few_late", least=least)
+    min_group_size = organisation.get_charter(session).smallest_answers
+    if survey.state is SurveyState.CLOSED and counting.reveals_small_change(
+        before, after, min_group_size
+    ):
+        raise DomainError("survey.few_late", least=min_group_size)
 
 
 def _sum_counts(link: SurveyInvitation) -> Counts:
-    return counting.together(link.counts, *(bundle.counts for bundle in link.bundles))
+    return counting.merge_counts(link.counts, *(bundle.counts for bundle in link.bundles))
 
 
-def _keep_closing_counts(link: SurveyInvitation) -> None:
+def _snapshot_closing_counts(link: SurveyInvitation) -> None:
     """Snapshot a closed link's counts before a change, so small groups stay hidden (SMALL)."""
     if link.survey.state is SurveyState.CLOSED and link.counts_at_closing is None:
         link.counts_at_closing = _sum_counts(link)
@@ -106,17 +130,17 @@ def leave_out_link(
     Raises:
         DomainError: ``survey.not_closed``, ``.published``, ``.few_in_link``.
     """
-    lock(session, link.survey)
+    lock_editable_survey(session, link.survey)
     if link.survey.state is not SurveyState.CLOSED:
         raise DomainError("survey.not_closed")
     if is_left_out == (link.left_out_on is not None):
         return
-    least = organisation.get_charter(session).smallest_answers
-    if is_left_out and is_small(counting.sheets_in(_sum_counts(link)), least):
-        raise DomainError("survey.few_in_link", least=least)
+    min_group_size = organisation.get_charter(session).smallest_answers
+    if is_left_out and is_small(counting.count_forms(_sum_counts(link)), min_group_size):
+        raise DomainError("survey.few_in_link", least=min_group_size)
     link.left_out_on = clock.today() if is_left_out else None
     action, verb = ("left_out", "uteslöt") if is_left_out else ("counted_again", "tog åter med")
-    note(session, actor, link.survey, action, f"{verb} svaren från länken {link.label}")
+    record_audit(session, actor, link.survey, action, f"{verb} svaren från länken {link.label}")
 
 
 def add_bundle(
@@ -131,42 +155,50 @@ def add_bundle(
         DomainError: ``survey.not_opened``, ``.published``, ``.counts``, ``.no_sheets``,
             ``.no_ticks``, ``.few_late``.
     """
-    lock(session, link.survey)
-    sheets = _check(link, counts)
-    _refuse_few(session, link.survey, {}, counts)
-    _keep_closing_counts(link)
+    lock_editable_survey(session, link.survey)
+    form_count = _validate_bundle_counts(link, counts)
+    _require_no_small_change(session, link.survey, {}, counts)
+    _snapshot_closing_counts(link)
     ticket = ticket or secrets.token_hex()
-    if (added := _added(session, link.code, counts if sheets == 1 else {}, ticket)) is None:
+    if (
+        update_params := _lock_and_add_counts(
+            session, link.code, counts if form_count == 1 else {}, ticket
+        )
+    ) is None:
         return None
-    session.connection().execute(_ADDED, added)
-    if sheets == 1:
-        note(session, actor, link.survey, "typed", f"registrerade en blankett: {link.label}")
+    session.connection().execute(_UPDATE_COUNTS, update_params)
+    if form_count == 1:
+        record_audit(
+            session, actor, link.survey, "typed", f"registrerade en blankett: {link.label}"
+        )
         return None
-    number = 1 + max((one.number for one in link.bundles), default=0)
+    number = 1 + max((existing.number for existing in link.bundles), default=0)
     link.bundles.append(bundle := SurveyBundle(number=number, counts=counts))
-    told = f"registrerade sammanställning {number} med {sheets} blanketter: {link.label}"
-    note(session, actor, link.survey, "typed", told)
+    message = f"registrerade sammanställning {number} med {form_count} blanketter: {link.label}"
+    record_audit(session, actor, link.survey, "typed", message)
     return bundle
 
 
-def _locked(session: Session, bundle: SurveyBundle) -> SurveyInvitation:
+def _lock_bundle_link(session: Session, bundle: SurveyBundle) -> SurveyInvitation:
     """Lock the survey and return the bundle's link; raises NotFound if it was removed."""
     link = bundle.invitation
-    lock(session, link.survey)
+    lock_editable_survey(session, link.survey)
     if bundle not in link.bundles:
         raise NotFound
-    _keep_closing_counts(link)
+    _snapshot_closing_counts(link)
     return link
 
 
-def _both(bundle: SurveyBundle, counts: Counts) -> Iterator[tuple[str, str, str, str]]:
+def _iter_conflict_rows(
+    bundle: SurveyBundle, counts: Counts
+) -> Iterator[tuple[str, str, str, str]]:
     """Yield each row of counts as entered and as stored, for the edit conflict page."""
-    texts = {one.key: one.text for one in bundle.invitation.survey.questions}
+    texts = {question.key: question.text for question in bundle.invitation.survey.questions}
     for gender, rows in counts.items():
-        for key, mine in rows.items():
-            theirs = bundle.counts.get(gender, {}).get(key) or [0] * len(mine)
+        for key, entered in rows.items():
+            stored = bundle.counts.get(gender, {}).get(key) or [0] * len(entered)
             label = f"{GENDERS.get(Gender(gender), 'Alla')}: {texts.get(key, 'Antal blanketter')}"
-            yield "", label, ", ".join(map(str, mine)), ", ".join(map(str, theirs))
+            yield "", label, ", ".join(map(str, entered)), ", ".join(map(str, stored))
 
 
 def correct_bundle(
@@ -177,25 +209,27 @@ def correct_bundle(
     Raises:
         DomainError: as :func:`add_bundle`; ``survey.single_sheet``; a conflict.
     """
-    link = _locked(session, bundle)
-    if (sheets := _check(link, counts)) == 1:
+    link = _lock_bundle_link(session, bundle)
+    if (form_count := _validate_bundle_counts(link, counts)) == 1:
         raise DomainError("survey.single_sheet")
-    before, texts = bundle.counts, _both(bundle, counts)
+    previous_counts, texts = bundle.counts, _iter_conflict_rows(bundle, counts)
     if editing.save(session, bundle, {"counts": counts}, version=version, texts=texts):
-        _refuse_few(session, link.survey, before, counts)
-        told = f"rättade sammanställning {bundle.number}, nu {sheets} blanketter: {link.label}"
-        note(session, actor, link.survey, "corrected", told)
+        _require_no_small_change(session, link.survey, previous_counts, counts)
+        message = (
+            f"rättade sammanställning {bundle.number}, nu {form_count} blanketter: {link.label}"
+        )
+        record_audit(session, actor, link.survey, "corrected", message)
 
 
 def remove_bundle(session: Session, *, actor: Actor, bundle: SurveyBundle) -> None:
     """Take a bundle's counts away; raises ``survey.published``, ``.few_late``."""
-    link = _locked(session, bundle)
-    _refuse_few(session, link.survey, bundle.counts, {})
-    note(
+    link = _lock_bundle_link(session, bundle)
+    _require_no_small_change(session, link.survey, bundle.counts, {})
+    record_audit(
         session,
         actor,
         link.survey,
         "untyped",
         f"tog bort sammanställning {bundle.number}: {link.label}",
     )
-    link.bundles = [one for one in link.bundles if one is not bundle]
+    link.bundles = [other for other in link.bundles if other is not bundle]

@@ -9,7 +9,7 @@ from app.finance.statements.domain import PaperKind
 from app.kernel.core.actor import is_auditor, is_board, is_office, permission
 from app.kernel.text.swedish import format_day
 from app.meetings.calendar.domain import NOT_OURS, NOT_OURS_LABEL, Duty, DutyKind
-from app.reporting.annual_report.domain import DocumentState, has_reached, path
+from app.reporting.annual_report.domain import DocumentState, document_path, has_reached
 
 SEE_YEAR = permission("year.see", is_office, is_board, is_auditor)
 HANDLE_YEAR = permission("year.handle", is_office)
@@ -29,7 +29,7 @@ class Stage(StrEnum):
     DISCHARGE = "ansvarsfrihet"
 
 
-STAGE_WORDS = {
+STAGE_LABELS = {
     Stage.PLAN: "Plan",
     Stage.CONSULTATION: "Samråd",
     Stage.BUDGET: "Budget",
@@ -39,14 +39,14 @@ STAGE_WORDS = {
     Stage.AUDIT: "Revision",
     Stage.DISCHARGE: "Ansvarsfrihet",
 }
-DUTY_OF = {
+DUTY_BY_STAGE = {
     Stage.PLAN: DutyKind.BUDGET,
     Stage.CONSULTATION: DutyKind.CONSULTATION,
     Stage.BUDGET: DutyKind.BUDGET,
     Stage.CLOSING: DutyKind.ANNUAL_REPORT,
     Stage.REPORT: DutyKind.ANNUAL_REPORT,
 }
-DOCUMENT_OF = {
+DOCUMENT_BY_STAGE = {
     Stage.BUDGET: PaperKind.PLAN,
     Stage.INTERIM: PaperKind.INTERIM,
     Stage.REPORT: PaperKind.ANNUAL,
@@ -61,7 +61,7 @@ def duty_year(year: int, kind: DutyKind) -> int:
 
 
 @dataclass(frozen=True, slots=True)
-class Written:
+class DocumentStatus:
     """The state and dates of a year document that has been started."""
 
     state: DocumentState
@@ -78,7 +78,7 @@ class Facts:
     year: int
     today: date
     duties: Mapping[DutyKind, Duty]
-    documents: Mapping[PaperKind, Written]
+    documents: Mapping[PaperKind, DocumentStatus]
     wants_interim: bool = True
     has_budget: bool = False  # some version, adopted or not
     budget_adopted_on: date | None = None
@@ -114,18 +114,18 @@ class Step:
 
     @property
     def label(self) -> str:
-        return STAGE_WORDS[self.stage]
+        return STAGE_LABELS[self.stage]
 
     @property
     def date(self) -> str:
         """The day, formatted for the stepper."""
         if self.day is None:
             return ""
-        words = format_day(self.day, "d MMM y").replace(".", "")
-        return words if self.state == "done" else f"senast {words}"
+        day_text = format_day(self.day, "d MMM y").replace(".", "")
+        return day_text if self.state == "done" else f"senast {day_text}"
 
 
-def _by_duty(stage: Stage, duty: Duty, *, begun: bool, passed: bool) -> Step:
+def _step_from_duty(stage: Stage, duty: Duty, *, begun: bool, passed: bool) -> Step:
     """Derive a step from the calendar duty, when nothing in Klubba has completed it."""
     if duty.reference == NOT_OURS and not begun:
         return Step(stage, "skipped", note=NOT_OURS_LABEL)
@@ -136,94 +136,110 @@ def _by_duty(stage: Stage, duty: Duty, *, begun: bool, passed: bool) -> Step:
     return Step(stage, "coming", duty.due_on, opens_on=duty.remind_from)
 
 
-def _planning(facts: Facts) -> Iterator[Step]:
-    asked, adopted = facts.duties[DutyKind.BUDGET], facts.budget_adopted_on
-    written = PaperKind.PLAN in facts.documents
-    begun = facts.has_budget or written
+def _build_planning_steps(facts: Facts) -> Iterator[Step]:
+    budget_duty, adopted_on = facts.duties[DutyKind.BUDGET], facts.budget_adopted_on
+    has_plan_document = PaperKind.PLAN in facts.documents
+    begun = facts.has_budget or has_plan_document
     if facts.has_budget and not facts.is_over:  # it says itself how far it has come
-        asked = replace(asked, done_on=None, reference="")
-    budget = _by_duty(Stage.BUDGET, asked, begun=begun, passed=facts.is_over)
-    if adopted:
-        budget = Step(Stage.BUDGET, "done", adopted)
-    settled, talks = budget.state != "coming", facts.duties[DutyKind.CONSULTATION]
-    if (facts.has_budget and written) or facts.consulting or budget.state == "done":
+        budget_duty = replace(budget_duty, done_on=None, reference="")
+    budget_step = _step_from_duty(Stage.BUDGET, budget_duty, begun=begun, passed=facts.is_over)
+    if adopted_on:
+        budget_step = Step(Stage.BUDGET, "done", adopted_on)
+    settled, consultation_duty = budget_step.state != "coming", facts.duties[DutyKind.CONSULTATION]
+    if (facts.has_budget and has_plan_document) or facts.consulting or budget_step.state == "done":
         yield Step(Stage.PLAN, "done")
     else:
         # The members are consulted about the plan, so it is due with the samråd.
         day = (
-            talks.due_on
-            if budget.state == "coming" and not (talks.done_on or talks.earlier)
-            else budget.day
+            consultation_duty.due_on
+            if budget_step.state == "coming"
+            and not (consultation_duty.done_on or consultation_duty.earlier)
+            else budget_step.day
         )
-        yield replace(budget, stage=Stage.PLAN, day=day, opens_on=talks.remind_from)
+        yield replace(
+            budget_step, stage=Stage.PLAN, day=day, opens_on=consultation_duty.remind_from
+        )
     passed = settled or (facts.today.year >= facts.year and not facts.consulting)
-    step = _by_duty(Stage.CONSULTATION, talks, begun=facts.consulting, passed=passed)
-    if step.state == "skipped" and budget.note == NOT_OURS_LABEL:
+    step = _step_from_duty(
+        Stage.CONSULTATION, consultation_duty, begun=facts.consulting, passed=passed
+    )
+    if step.state == "skipped" and budget_step.note == NOT_OURS_LABEL:
         step = replace(step, note=NOT_OURS_LABEL)
     yield replace(step, opens_on=date.min) if begun else step
-    yield replace(budget, opens_on=date.min) if begun else budget
+    yield replace(budget_step, opens_on=date.min) if begun else budget_step
 
 
-def _interim(facts: Facts) -> Step:
-    written = facts.documents.get(PaperKind.INTERIM)
-    if written and written.adopted_on:
-        return Step(Stage.INTERIM, "done", written.adopted_on)
-    if not (written or facts.wants_interim):
+def _build_interim_step(facts: Facts) -> Step:
+    document = facts.documents.get(PaperKind.INTERIM)
+    if document and document.adopted_on:
+        return Step(Stage.INTERIM, "done", document.adopted_on)
+    if not (document or facts.wants_interim):
         return Step(Stage.INTERIM, "skipped", note=NOT_OURS_LABEL)
-    earlier = not written and facts.began_on > date(facts.year, 10, 31)
-    if facts.is_over or facts.is_booked or earlier:
+    predates_klubba = not document and facts.began_on > date(facts.year, 10, 31)
+    if facts.is_over or facts.is_booked or predates_klubba:
         return Step(
-            Stage.INTERIM, "skipped", note="Inte fastställd" if written else "Inte i Klubba"
+            Stage.INTERIM, "skipped", note="Inte fastställd" if document else "Inte i Klubba"
         )
-    opens_on = date.min if written else date(facts.year, 9, 1)
+    opens_on = date.min if document else date(facts.year, 9, 1)
     return Step(Stage.INTERIM, "coming", opens_on=opens_on)
 
 
-def _reporting(facts: Facts) -> Iterator[Step]:
-    asked, written = facts.duties[DutyKind.ANNUAL_REPORT], facts.documents.get(PaperKind.ANNUAL)
-    if written:  # it says itself how far it has come
-        asked = replace(asked, done_on=None, reference="")
-    report = _by_duty(Stage.REPORT, asked, begun=bool(written), passed=False)
-    report = replace(report, opens_on=date(facts.year + 1, 1, 1))
+def _build_reporting_steps(facts: Facts) -> Iterator[Step]:
+    report_duty, document = (
+        facts.duties[DutyKind.ANNUAL_REPORT],
+        facts.documents.get(PaperKind.ANNUAL),
+    )
+    if document:  # it says itself how far it has come
+        report_duty = replace(report_duty, done_on=None, reference="")
+    report_step = _step_from_duty(Stage.REPORT, report_duty, begun=bool(document), passed=False)
+    report_step = replace(report_step, opens_on=date(facts.year + 1, 1, 1))
     frozen = facts.reached(PaperKind.ANNUAL, DocumentState.PROPOSED)
-    if frozen or (facts.is_booked and not facts.disagrees) or report.state == "done":
+    if frozen or (facts.is_booked and not facts.disagrees) or report_step.state == "done":
         yield Step(Stage.CLOSING, "done")
     else:
-        yield replace(report, stage=Stage.CLOSING)
-    yield Step(Stage.REPORT, "done", written.signed_on) if written and written.signed_on else report
+        yield replace(report_step, stage=Stage.CLOSING)
+    yield (
+        Step(Stage.REPORT, "done", document.signed_on)
+        if document and document.signed_on
+        else report_step
+    )
     for stage, state, day in (
-        (Stage.AUDIT, DocumentState.AUDITED, written and written.audited_on),
+        (Stage.AUDIT, DocumentState.AUDITED, document and document.audited_on),
         (Stage.DISCHARGE, DocumentState.CLOSED, None),
     ):
         if facts.reached(PaperKind.ANNUAL, state):
             denied = stage is Stage.DISCHARGE and facts.documents[PaperKind.ANNUAL].denied
             yield Step(stage, "done", day or None, "Inte beviljad av alla" if denied else "")
-        elif report.state == "coming":
+        elif report_step.state == "coming":
             yield Step(stage, "coming")
         else:
-            yield Step(stage, "skipped", note=report.note or "Inte i Klubba")
+            yield Step(stage, "skipped", note=report_step.note or "Inte i Klubba")
 
 
-def steps(facts: Facts) -> list[Step]:
+def build_steps(facts: Facts) -> list[Step]:
     """Build the year's eight steps, marking the first unfinished one as current."""
-    found = [*_planning(facts), _interim(facts), *_reporting(facts)]
-    first = next((one for one in found if one.state == "coming"), None)
-    return [replace(one, state="current") if one is first else one for one in found]
-
-
-def current(every: Sequence[Step]) -> Step | None:
-    """Return the current step, or None when nothing remains for the year."""
-    return next((one for one in every if one.state == "current"), None)
-
-
-def most_pressing(years: Sequence[Facts], today: date) -> int:
-    """Return the year that has something to do, by the nearest last day; else this year."""
-    waiting = [
-        (step.day or date.max, one.year)
-        for one in years
-        if (step := current(steps(one))) and step.opens_on <= today
+    all_steps = [
+        *_build_planning_steps(facts),
+        _build_interim_step(facts),
+        *_build_reporting_steps(facts),
     ]
-    return min(waiting)[1] if waiting else today.year
+    first_coming = next((step for step in all_steps if step.state == "coming"), None)
+    return [replace(step, state="current") if step is first_coming else step for step in all_steps]
+
+
+def find_current_step(year_steps: Sequence[Step]) -> Step | None:
+    """Return the current step, or None when nothing remains for the year."""
+    return next((step for step in year_steps if step.state == "current"), None)
+
+
+def find_most_urgent_year(years: Sequence[Facts], today: date) -> int:
+    """Return the year that has something to do, by the nearest last day; else this year."""
+    deadlines = [
+        (step.day or date.max, facts.year)
+        for facts in years
+        if (step := find_current_step(build_steps(facts))) and step.opens_on <= today
+    ]
+    return min(deadlines)[1] if deadlines else today.year
 
 
 def can_be_waived(facts: Facts, stage: Stage) -> bool:
@@ -233,24 +249,28 @@ def can_be_waived(facts: Facts, stage: Stage) -> bool:
         DutyKind.CONSULTATION: facts.consulting,
         DutyKind.ANNUAL_REPORT: PaperKind.ANNUAL in facts.documents,
     }
-    kind = DUTY_OF.get(stage)
+    kind = DUTY_BY_STAGE.get(stage)
     return kind is not None and not begun[kind] and facts.duties[kind].done_on is None
 
 
-WAIVED_WORDS = {
+WAIVABLE_LABELS = {
     Stage.BUDGET: "Verksamhetsplan och budget",
     Stage.CONSULTATION: "Medlemssamråd",
     Stage.REPORT: "Bokslut och årsredovisning",
 }
 
 
-def waived(facts: Facts) -> list[Stage]:
+def list_waived_stages(facts: Facts) -> list[Stage]:
     """Return the steps of which the office has said "gäller inte oss"."""
-    return [one for one in WAIVED_WORDS if facts.duties[DUTY_OF[one]].reference == NOT_OURS]
+    return [
+        stage
+        for stage in WAIVABLE_LABELS
+        if facts.duties[DUTY_BY_STAGE[stage]].reference == NOT_OURS
+    ]
 
 
 @dataclass(frozen=True, slots=True)
-class Want:
+class MissingItem:
     """Something that is missing; with a ``label`` it can be the next step."""
 
     text: str
@@ -259,37 +279,39 @@ class Want:
     kind: str = "missing"
 
 
-def wants(facts: Facts, stage: Stage) -> Iterator[Want]:
+def list_missing_items(facts: Facts, stage: Stage) -> Iterator[MissingItem]:
     """Yield what a step lacks before its document takes over, the first thing to do first."""
     year = facts.year
     if stage is Stage.PLAN and not facts.has_budget:
         text = f"Det finns inget förslag till budget för {year}."
-        yield Want(text, f"/budget/{year}", "Påbörja budgeten")
+        yield MissingItem(text, f"/budget/{year}", "Påbörja budgeten")
     if stage is Stage.CONSULTATION:
         text, label = (
             ("Samrådet pågår. Avsluta det när medlemmarna har svarat.", "Följ samrådet")
             if facts.consulting
             else ("Medlemmarna har inte fått budgetförslaget.", "Skicka förslaget på samråd")
         )
-        yield Want(text, f"/samrad/{year}", label)
+        yield MissingItem(text, f"/samrad/{year}", label)
     if stage in {Stage.PLAN, Stage.BUDGET} and PaperKind.PLAN not in facts.documents:
-        yield Want(
-            "Verksamhetsplanen är inte påbörjad.", path(PaperKind.PLAN, year), "Skriv planen"
+        yield MissingItem(
+            "Verksamhetsplanen är inte påbörjad.",
+            document_path(PaperKind.PLAN, year),
+            "Skriv planen",
         )
     if stage is Stage.BUDGET and PaperKind.PLAN not in facts.documents:
-        yield Want(f"Budgeten för {year} är inte fastställd.", f"/budget/{year}")
+        yield MissingItem(f"Budgeten för {year} är inte fastställd.", f"/budget/{year}")
     if stage is Stage.INTERIM and facts.booked_to is None:
         text = f"Ingen bokföring för {year} är inläst."
-        yield Want(text, "/bokforing", "Läs in bokföringen")
+        yield MissingItem(text, "/bokforing", "Läs in bokföringen")
     if stage is Stage.INTERIM and PaperKind.INTERIM not in facts.documents:
         text = "Delårsrapporten är inte påbörjad."
-        yield Want(text, path(PaperKind.INTERIM, year), "Skriv delårsrapporten")
+        yield MissingItem(text, document_path(PaperKind.INTERIM, year), "Skriv delårsrapporten")
     if stage is Stage.CLOSING and not facts.is_booked:
         text = f"Bokföringen för hela {year} är inte inläst."
-        yield Want(text, "/bokforing", "Läs in bokföringen")
+        yield MissingItem(text, "/bokforing", "Läs in bokföringen")
     if stage is Stage.CLOSING and facts.disagrees:
         text = "Tabellerna stämmer inte. Rätta, eller förklara i årsredovisningen."
-        yield Want(text, f"/aret/{year}/bokslut", "Visa avvikelserna")
+        yield MissingItem(text, f"/aret/{year}/bokslut", "Visa avvikelserna")
     if stage in {Stage.CLOSING, Stage.REPORT} and PaperKind.ANNUAL not in facts.documents:
         text = "Årsredovisningen är inte påbörjad."
-        yield Want(text, path(PaperKind.ANNUAL, year), "Skriv årsredovisningen")
+        yield MissingItem(text, document_path(PaperKind.ANNUAL, year), "Skriv årsredovisningen")

@@ -114,7 +114,7 @@ _FINSAM = Tool(
 )
 
 
-def _by_group(**fields: tuple[str, str]) -> dict[str, Field]:
+def _fields_with_account_group(**fields: tuple[str, str]) -> dict[str, Field]:
     return {
         key: Field(label, hint=f"Kontogrupp {group} i Kommun-Bas." if group else "")
         for key, (label, group) in fields.items()
@@ -131,7 +131,7 @@ _SCB = Tool(
     blocks={
         "result": Block(
             "Resultaträkning",
-            _by_group(
+            _fields_with_account_group(
                 income=("Verksamhetens intäkter", "3"),
                 cost=("Verksamhetens kostnader", "4–7"),
                 depreciation=("Avskrivningar", "79"),
@@ -143,7 +143,7 @@ _SCB = Tool(
         ),
         "balance": Block(
             "Balansräkning",
-            _by_group(
+            _fields_with_account_group(
                 fixed_assets=("Anläggningstillgångar", "10–13"),
                 customers=("Kundfordringar", "15"),
                 receivables=("Övriga kortfristiga fordringar", "16–17"),
@@ -162,7 +162,7 @@ _SCB = Tool(
         "operations": Block(
             "Driftredovisning",
             {"branch": Field("Verksamhetsgren", Kind.TEXT, "Väljs ur SCB:s verksamhetsindelning.")}
-            | _by_group(
+            | _fields_with_account_group(
                 personnel=("Löner, arvoden, sociala avgifter och pensioner", "5"),
                 efforts=("Lämnade bidrag och köpt verksamhet", "45–46"),
                 rent=("Lokalhyror", "60"),
@@ -180,7 +180,7 @@ TOOLS = {"finsam": _FINSAM, "scb": _SCB}
 
 
 _PARTIES = {PartyType.REGION: "region", PartyType.MUNICIPALITY: "municipalities"}
-_BY_LINE = {
+_FIELD_BY_LINE = {
     "staff": "personnel",
     "rent": "rent",
     STATE: "state",
@@ -189,8 +189,8 @@ _BY_LINE = {
     "suppliers": "suppliers",
     "pensions": "pensions",
 }
-_PENSIONS = ("221", "222")
-_MOST_ACCOUNTS = 8
+_PENSION_ACCOUNT_PREFIXES = ("221", "222")
+_MAX_LISTED_ACCOUNTS = 8
 
 
 @dataclass(frozen=True, slots=True)
@@ -204,84 +204,93 @@ class Fact:
 Facts = dict[str, Fact]
 
 
-def of_books(books: BookOutcome) -> str:
+def describe_books_source(books: BookOutcome) -> str:
     """Return the source note for a booked value, with the end date for a part-year."""
     return "Bokföringen." if books.whole_year else f"Bokföringen till och med {books.ends_on}."
 
 
-def association_facts(
+def build_association_facts(
     outlook: Outlook,
     books: BookOutcome | None,
     decided: Mapping[str, int],
     parties: Mapping[str, PartyType],
 ) -> Facts:
     """Compute the association's values for Uppföljning Finsam; ``decided`` is öre by line."""
-    found: Facts = {}
+    facts: Facts = {}
     ledger, year, plan = outlook.ledger, outlook.year, outlook.plan
     booked = {key: ore for key, ore in books.lines.items() if is_contribution(key)} if books else {}
     if allotted := decided or booked:
-        source = "Medlemmarnas beslutade bidrag." if decided or not books else of_books(books)
-        found["allotted"] = Fact(sum(allotted.values()), source)
+        source = (
+            "Medlemmarnas beslutade bidrag."
+            if decided or not books
+            else describe_books_source(books)
+        )
+        facts["allotted"] = Fact(sum(allotted.values()), source)
         for line, ore in () if allotted.get("contributions") else allotted.items():
-            key = f"from_{_party(line, parties)}"
-            found[key] = Fact(int(found.get(key, Fact(0)).value) + ore, source)
+            key = f"from_{_party_of_line(line, parties)}"
+            facts[key] = Fact(int(facts.get(key, Fact(0)).value) + ore, source)
     if books:
-        own = ledger.total(Measure.BOOKED, year, ADMINISTRATION)
-        found["administration_outcome"] = Fact(own, of_books(books))
-        found["equity_opening"] = Fact(books.equity - books.result, "Bokföringen.")
+        administration_ore = ledger.total(Measure.BOOKED, year, ADMINISTRATION)
+        facts["administration_outcome"] = Fact(administration_ore, describe_books_source(books))
+        facts["equity_opening"] = Fact(books.equity - books.result, "Bokföringen.")
     if books and books.whole_year:
-        found["equity_closing"] = Fact(books.equity, of_books(books))
+        facts["equity_closing"] = Fact(books.equity, describe_books_source(books))
     if plan and plan.adopted:
-        own = ledger.total(Measure.BUDGET, year, ADMINISTRATION)
-        found["administration_budget"] = Fact(own, f"Budgeten, {plan.words}.")
-    return found
+        administration_ore = ledger.total(Measure.BUDGET, year, ADMINISTRATION)
+        facts["administration_budget"] = Fact(administration_ore, f"Budgeten, {plan.words}.")
+    return facts
 
 
-def _party(line: str, parties: Mapping[str, PartyType]) -> str:
+def _party_of_line(line: str, parties: Mapping[str, PartyType]) -> str:
     return _PARTIES.get(parties.get(line, PartyType.STATE_FK), "state")
 
 
-def scb_facts(books: BookOutcome, parties: Mapping[str, PartyType]) -> Facts:
+def build_scb_facts(books: BookOutcome, parties: Mapping[str, PartyType]) -> Facts:
     """Compute the amounts of the räkenskapssammandrag; each krona is on one row per part."""
     posts: defaultdict[str, list[AccountPost]] = defaultdict(list)
     for post in books.posts:
-        for key in _rows(post, parties):
+        for key in _list_scb_row_keys(post, parties):
             posts[key].append(post)
     keys = [
         key for block in TOOLS["scb"].blocks.values() for key in block.fields if key != "branch"
     ]
-    found = {key: Fact(sum(one.ore for one in posts[key]), _accounts(posts[key])) for key in keys}
+    facts = {
+        key: Fact(sum(key_post.ore for key_post in posts[key]), _describe_accounts(posts[key]))
+        for key in keys
+    }
     totals = {
         "year_result": books.result,
         "assets": books.assets,
         "equity": books.equity,
         "equity_and_debts": books.assets,
     }
-    return found | {key: Fact(ore) for key, ore in totals.items()}
+    return facts | {key: Fact(ore) for key, ore in totals.items()}
 
 
-def _rows(post: AccountPost, parties: Mapping[str, PartyType]) -> list[str]:
+def _list_scb_row_keys(post: AccountPost, parties: Mapping[str, PartyType]) -> list[str]:
     """Return the SCB rows that a post counts on.
 
     They follow the placed lines rather than account numbers, since not all use Kommun-Bas.
     """
     line, section = post.line.key, post.line.section
     if section is StatementSection.COST:
-        paid_out = line == "board" and post.account.startswith("5")  # arvoden, not meetings
-        kind = "personnel" if paid_out else _BY_LINE.get(line, "other_costs")
+        is_board_fee = line == "board" and post.account.startswith("5")  # arvoden, not meetings
+        kind = "personnel" if is_board_fee else _FIELD_BY_LINE.get(line, "other_costs")
         is_grant = line == OTHER_COST and post.activity is not None and post.activity.is_funded
         return [section, "efforts" if post.line.is_for_initiatives or is_grant else kind]
     if section is StatementSection.INCOME:
-        other = _party(line, parties) if is_contribution(line) else "other_income"
-        return [section, _BY_LINE.get(line, other)]
-    if section is StatementSection.PROVISIONS and post.account.startswith(_PENSIONS):
+        other = _party_of_line(line, parties) if is_contribution(line) else "other_income"
+        return [section, _FIELD_BY_LINE.get(line, other)]
+    if section is StatementSection.PROVISIONS and post.account.startswith(
+        _PENSION_ACCOUNT_PREFIXES
+    ):
         return ["pensions"]
-    return [_BY_LINE.get(line, section)]
+    return [_FIELD_BY_LINE.get(line, section)]
 
 
-def _accounts(posts: Iterable[AccountPost]) -> str:
-    accounts = sorted({one.account for one in posts})
-    if len(accounts) > _MOST_ACCOUNTS:
+def _describe_accounts(posts: Iterable[AccountPost]) -> str:
+    accounts = sorted({post.account for post in posts})
+    if len(accounts) > _MAX_LISTED_ACCOUNTS:
         return f"Bokfört på {len(accounts)} konton från {accounts[0]} till {accounts[-1]}."
     return f"Bokfört på {join_words(accounts)}." if accounts else ""
 
@@ -295,7 +304,7 @@ SENTENCES = {
 
 
 @dataclass(frozen=True, slots=True)
-class Kept:
+class OfficeInput:
     """The office's input for a value: its own override, and the value it has transferred."""
 
     own: str | None = None  # money in öre
@@ -309,7 +318,7 @@ class Value:
     key: str
     field: Field
     fact: Fact | None
-    kept: Kept
+    kept: OfficeInput
     thousands: bool
     under: str  # the heading of its part
 
@@ -318,15 +327,15 @@ class Value:
         """The field's label with its part's heading, for use out of context."""
         return f"{self.field.label} ({self.under})"
 
-    def _figure(self, raw: int | str) -> int | str:
+    def _to_figure(self, raw: int | str) -> int | str:
         if self.field.kind is Kind.MONEY:
             return whole_kronor(
                 math.trunc(Fraction(int(raw), 1000)) if self.thousands else int(raw)
             )
         return int(raw) if self.field.kind is Kind.COUNT else raw
 
-    def _words(self, raw: int | str) -> str:
-        figure = self._figure(raw)
+    def _format(self, raw: int | str) -> str:
+        figure = self._to_figure(raw)
         unit = f"{NBSP}{'tkr' if self.thousands else 'kr'}" * (self.field.kind is Kind.MONEY)
         return figure if isinstance(figure, str) else format_count(figure) + unit
 
@@ -337,17 +346,17 @@ class Value:
     @property
     def figure(self) -> int | str | None:
         """The value to type into the tool, without spaces or unit."""
-        return None if self._raw is None else self._figure(self._raw)
+        return None if self._raw is None else self._to_figure(self._raw)
 
     @property
     def text(self) -> str:
         """The value formatted for reading, or "" if it is unknown."""
-        return "" if self._raw is None else self._words(self._raw)
+        return "" if self._raw is None else self._format(self._raw)
 
     @property
     def computed(self) -> str:
         """Klubba's own computed value, formatted."""
-        return self._words(self.fact.value) if self.fact else ""
+        return self._format(self.fact.value) if self.fact else ""
 
     @property
     def note(self) -> str:
@@ -396,63 +405,73 @@ class Layout:
 
     def sorted(self, keys: Iterable[str]) -> list[str]:
         """Return keys in the office's order; those that it has not placed come last."""
-        places = {key: at for at, key in enumerate(self.order)}
-        return sorted(keys, key=lambda key: places.get(key, len(places)))
+        positions = {key: position for position, key in enumerate(self.order)}
+        return sorted(keys, key=lambda key: positions.get(key, len(positions)))
 
 
-def parts(
+def build_export_parts(
     tool: Tool,
     layout: Layout,
     facts: Facts,
     initiatives: Sequence[InitiativeValues],
-    kept: Mapping[str, Kept],
+    office_inputs: Mapping[str, OfficeInput],
 ) -> Iterator[ExportPart]:
     """Yield the parts of a tool's page with their values, in the office's order."""
     for name in layout.sorted(tool.blocks):
         block = tool.blocks[name]
-        for one in (
+        for subject in (
             initiatives if name == INITIATIVE else [InitiativeValues("", block.heading, facts)]
         ):
             keys = {
-                key: f"{key}-{one.id}" if one.id else key for key in layout.sorted(block.fields)
+                key: f"{key}-{subject.id}" if subject.id else key
+                for key in layout.sorted(block.fields)
             }
             values = [
                 Value(
-                    own,
+                    value_key,
                     block.fields[key],
-                    one.facts.get(key),
-                    kept.get(own, Kept()),
+                    subject.facts.get(key),
+                    office_inputs.get(value_key, OfficeInput()),
                     layout.thousands,
-                    one.name,
+                    subject.name,
                 )
-                for key, own in keys.items()
-                if key not in one.without
+                for key, value_key in keys.items()
+                if key not in subject.without
             ]
-            yield ExportPart(one.name, values)
+            yield ExportPart(subject.name, values)
 
 
-def siblings(tool: Tool, layout: Layout, key: str) -> list[str]:
+def list_sibling_keys(tool: Tool, layout: Layout, key: str) -> list[str]:
     """Return the ordered blocks, or fields of a block, that include a key; empty if unknown."""
     groups = [tool.blocks.keys(), *(block.fields.keys() for block in tool.blocks.values())]
     return next((layout.sorted(group) for group in groups if key in group), [])
 
 
-def as_table(title: str, found: Iterable[ExportPart], *, thousands: bool) -> Table:
+def build_export_table(title: str, export_parts: Iterable[ExportPart], *, thousands: bool) -> Table:
     """Return the page for a workbook, a row for each value."""
     rows = [
         Row(
-            one.key,
+            export_value.key,
             part.heading,
             (
-                Cell(one.field.label),
-                Cell(one.text, one.figure if isinstance(one.figure, int) else None),
-                Cell(("tkr" if thousands else "kr") * (one.field.kind is Kind.MONEY)),
-                Cell("Ja" if one.ticked else "Ändrat sedan dess" if one.fallen else "Nej"),
-                Cell(one.note),
+                Cell(export_value.field.label),
+                Cell(
+                    export_value.text,
+                    export_value.figure if isinstance(export_value.figure, int) else None,
+                ),
+                Cell(("tkr" if thousands else "kr") * (export_value.field.kind is Kind.MONEY)),
+                Cell(
+                    "Ja"
+                    if export_value.ticked
+                    else "Ändrat sedan dess"
+                    if export_value.fallen
+                    else "Nej"
+                ),
+                Cell(export_value.note),
             ),
         )
-        for part in found
-        for one in part.values
+        for part in export_parts
+        for export_value in part.values
     ]
     columns = ("Del", "Uppgift", "Värde", "Enhet", "Överfört", "Varifrån")
     return Table("export", title, columns, tuple(rows))

@@ -27,9 +27,9 @@ from app.meetings.calendar.models import DutyDone
 from app.meetings.legacy_minutes.models import EarlierMinutes
 from app.reporting.annual_report import queries as annual_report_queries
 from app.reporting.annual_report.models import YearDocument
-from app.reporting.year_end.domain import Facts, Written, duty_year
+from app.reporting.year_end.domain import DocumentStatus, Facts, duty_year
 
-_EVENTS = 100
+_MAX_EVENTS = 100
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,18 +42,20 @@ class Year:
     consultation: Consultation | None
 
 
-def _during(day: InstrumentedAttribute[Any], year: int) -> ColumnElement[bool]:
+def _is_in_year(day: InstrumentedAttribute[Any], year: int) -> ColumnElement[bool]:
     return day.between(date(year, 1, 1), date(year, 12, 31))
 
 
-def _denied(document: YearDocument) -> bool:
-    return document.audit_id is not None and not all(one.granted for one in document.discharges)
+def _is_discharge_denied(document: YearDocument) -> bool:
+    return document.audit_id is not None and not all(
+        discharge.granted for discharge in document.discharges
+    )
 
 
-def of_year(session: Session, year: int) -> Year:
+def load_year(session: Session, year: int) -> Year:
     """Load the facts on how far a year has come, without computing its tables."""
-    written, budgets = (
-        annual_report_queries.of_year(session, year),
+    documents, budgets = (
+        annual_report_queries.map_documents_by_kind(session, year),
         budget.list_versions(session, year),
     )
     consultation = budget.find_consultation(session, year)
@@ -61,74 +63,87 @@ def of_year(session: Session, year: int) -> Year:
         year,
         clock.today(),
         duties={
-            one.kind: one
-            for during in (year - 1, year + 1)
-            for one in calendar.list_duties(session, during)
-            if duty_year(year, one.kind) == during
+            duty.kind: duty
+            for calendar_year in (year - 1, year + 1)
+            for duty in calendar.list_duties(session, calendar_year)
+            if duty_year(year, duty.kind) == calendar_year
         },
         documents={
-            kind: Written(one.state, one.adopted_on, one.signed_on, one.audited_on, _denied(one))
-            for kind, one in written.items()
+            kind: DocumentStatus(
+                document.state,
+                document.adopted_on,
+                document.signed_on,
+                document.audited_on,
+                _is_discharge_denied(document),
+            )
+            for kind, document in documents.items()
         },
         wants_interim=organisation.get_charter(session).interim_report,
         has_budget=bool(budgets),
-        budget_adopted_on=min((one.decided_on for one in budgets if one.decided_on), default=None),
+        budget_adopted_on=min(
+            (version.decided_on for version in budgets if version.decided_on), default=None
+        ),
         began_on=calendar.get_start_date(session),
         consulting=consultation is not None,
         booked_to=books.find_last_booked_day(session, year),
     )
-    return Year(facts, written, budgets, consultation)
+    return Year(facts, documents, budgets, consultation)
 
 
-def years(session: Session, *also: int) -> list[int]:
+def list_years(session: Session, *extra_years: int) -> list[int]:
     """Return the years that have something, and those around this one; the latest first."""
-    this = clock.today().year
+    current_year = clock.today().year
     begun = session.scalars(union(select(YearDocument.year), select(Budget.year)))
     booked = (day.year for day in session.scalars(select(Book.ends_on).distinct()) if day)
-    return sorted({*begun, *booked, this - 1, this, this + 1, *also}, reverse=True)
+    return sorted(
+        {*begun, *booked, current_year - 1, current_year, current_year + 1, *extra_years},
+        reverse=True,
+    )
 
 
-def events(session: Session, year: int) -> Sequence[AuditEntry]:
+def list_audit_entries(session: Session, year: int) -> Sequence[AuditEntry]:
     """Return the log of the year's budget, books, documents and duties, the newest first."""
     days = {"first": date(year, 1, 1), "last": date(year, 12, 31)}
-    asked = _events(year=year, before=year - 1, after=year + 1, **days)
-    return db.execute(session, asked).scalars().all()
+    statement = _select_audit_entries(year=year, before=year - 1, after=year + 1, **days)
+    return db.execute(session, statement).scalars().all()
 
 
 @db.prepared
-def _events(*, year: int, before: int, after: int, first: date, last: date) -> db.Statement:
+def _select_audit_entries(
+    *, year: int, before: int, after: int, first: date, last: date
+) -> db.Statement:
     duties = (
-        and_(DutyDone.kind == one, DutyDone.year == (after if duty_year(0, one) > 0 else before))
-        for one in DutyKind
+        and_(DutyDone.kind == kind, DutyDone.year == (after if duty_year(0, kind) > 0 else before))
+        for kind in DutyKind
     )
-    own: list[tuple[Any, ColumnElement[bool]]] = [
+    subject_filters: list[tuple[Any, ColumnElement[bool]]] = [
         (Book, Book.ends_on.between(first, last)),
         (DutyDone, or_(*duties)),
         *(
-            (one, one.year == year)
-            for one in (YearDocument, BudgetYear, ContributionYear, Consultation)
+            (year_model, year_model.year == year)
+            for year_model in (YearDocument, BudgetYear, ContributionYear, Consultation)
         ),
     ]
-    about = (
+    conditions = (
         (AuditEntry.subject_type == model.__tablename__)
-        & AuditEntry.subject_id.in_(select(model.id).where(wanted))
-        for model, wanted in own
+        & AuditEntry.subject_id.in_(select(model.id).where(condition))
+        for model, condition in subject_filters
     )
-    asked = select(AuditEntry).where(or_(*about))
-    return asked.order_by(AuditEntry.at.desc(), AuditEntry.id.desc()).limit(_EVENTS)
+    statement = select(AuditEntry).where(or_(*conditions))
+    return statement.order_by(AuditEntry.at.desc(), AuditEntry.id.desc()).limit(_MAX_EVENTS)
 
 
-def meetings_of(session: Session, year: int, *, also: date | None) -> Sequence[Meeting]:
+def list_held_meetings(session: Session, year: int, *, also: date | None) -> Sequence[Meeting]:
     """Return the meetings that have been held in a year, and those of one more day."""
     return agenda_queries.list_meetings_where(
         session,
-        _during(Meeting.held_on, year) | (Meeting.held_on == also),
+        _is_in_year(Meeting.held_on, year) | (Meeting.held_on == also),
         Meeting.held_on <= clock.today(),
         Meeting.state != MeetingState.CANCELLED,
     )
 
 
-def earlier_minutes_of(session: Session, year: int) -> Sequence[EarlierMinutes]:
+def list_earlier_minutes(session: Session, year: int) -> Sequence[EarlierMinutes]:
     """Return a year's minutes from before the association had its meetings here."""
-    asked = select(EarlierMinutes).where(_during(EarlierMinutes.held_on, year))
-    return session.scalars(asked.options(joinedload(EarlierMinutes.body))).all()
+    statement = select(EarlierMinutes).where(_is_in_year(EarlierMinutes.held_on, year))
+    return session.scalars(statement.options(joinedload(EarlierMinutes.body))).all()

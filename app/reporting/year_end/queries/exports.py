@@ -30,7 +30,14 @@ from app.kernel.core import clock
 from app.kernel.core.money import format_kronor
 from app.kernel.database import db
 from app.reporting.year_end.domain import exports
-from app.reporting.year_end.domain.exports import INITIATIVE, TOOLS, Fact, Facts, Layout, of_books
+from app.reporting.year_end.domain.exports import (
+    INITIATIVE,
+    TOOLS,
+    Fact,
+    Facts,
+    Layout,
+    describe_books_source,
+)
 from app.reporting.year_end.models import ExportTool, ExportValue
 
 _METHODS = {"sus": "Med uppgifter om deltagarna", "sus_volume": "Bara antal", "own": "Egen"}
@@ -48,69 +55,81 @@ class Export:
     @property
     def values(self) -> dict[str, exports.Value]:
         """Return every value by its key."""
-        return {one.key: one for part in self.parts for one in part.values}
+        return {
+            export_value.key: export_value for part in self.parts for export_value in part.values
+        }
 
 
-def tool_row(session: Session, name: str) -> ExportTool | None:
+def find_export_tool(session: Session, name: str) -> ExportTool | None:
     """Return a tool's row; there is none until the office has used its page."""
     return session.scalar(select(ExportTool).filter_by(name=name))
 
 
-def layout(session: Session, name: str) -> Layout:
+def load_layout(session: Session, name: str) -> Layout:
     """Return the office's order and unit for a tool's page, or the defaults."""
-    row = tool_row(session, name)
+    row = find_export_tool(session, name)
     return Layout(row.thousands, row.key_order) if row else Layout(TOOLS[name].thousands)
 
 
-def value_rows(session: Session, name: str, year: int) -> dict[str, ExportValue]:
+def map_value_rows(session: Session, name: str, year: int) -> dict[str, ExportValue]:
     """Return the office's own values and ticks for a tool and year, by key."""
     rows = session.scalars(select(ExportValue).filter_by(tool=name, year=year))
-    return {one.key: one for one in rows}
+    return {row.key: row for row in rows}
 
 
-def value(session: Session, name: str, year: int, key: str) -> exports.Value:
+def get_export_value(session: Session, name: str, year: int, key: str) -> exports.Value:
     """Return one value; raises NotFound."""
-    return db.or_404(export(session, name, year).values.get(key))
+    return db.or_404(build_export(session, name, year).values.get(key))
 
 
-def export(session: Session, name: str, year: int) -> Export:
+def build_export(session: Session, name: str, year: int) -> Export:
     """Build a tool's page for a year. It is for the office only, and hides no small group."""
     tool, outcome = TOOLS[name], books.find_outcome(session, year)
     members = organisation.list_members(session, date(year, 1, 1))
-    parties = {member_line_key(one.id): one.party_type for one in members}
-    lacks, initiatives = list(_lacks_of_books(outcome)), []
+    parties = {member_line_key(member.id): member.party_type for member in members}
+    lacks, initiatives = list(_list_book_warnings(outcome)), []
     if INITIATIVE in tool.blocks:
         outlook, decided = read_outlook(session, year), budget.sum_decided_by_line(session, year)
-        facts = exports.association_facts(outlook, outcome, decided, parties)
-        initiatives = [*_initiatives(session, outlook, outcome), *_projects(outlook, outcome)]
-        lacks += _lacks_of_efforts(outlook)
+        facts = exports.build_association_facts(outlook, outcome, decided, parties)
+        initiatives = [
+            *_build_initiative_values(session, outlook, outcome),
+            *_build_project_values(outlook, outcome),
+        ]
+        lacks += _list_initiative_warnings(outlook)
     else:
-        facts = exports.scb_facts(outcome, parties) if outcome else {}
-    faults = statements.list_outdated_documents(session, year) if outcome else ()
-    lacks += [(fault.text, "statements.year") for fault in faults]
-    rows, wanted = value_rows(session, name, year), layout(session, name)
-    kept = {key: exports.Kept(row.own, row.carried) for key, row in rows.items()}
-    return Export(wanted, list(exports.parts(tool, wanted, facts, initiatives, kept)), lacks)
+        facts = exports.build_scb_facts(outcome, parties) if outcome else {}
+    outdated = statements.list_outdated_documents(session, year) if outcome else ()
+    lacks += [(fault.text, "statements.year") for fault in outdated]
+    rows, page_layout = map_value_rows(session, name, year), load_layout(session, name)
+    office_inputs = {key: exports.OfficeInput(row.own, row.carried) for key, row in rows.items()}
+    return Export(
+        page_layout,
+        list(exports.build_export_parts(tool, page_layout, facts, initiatives, office_inputs)),
+        lacks,
+    )
 
 
-def _lacks_of_books(outcome: BookOutcome | None) -> Iterator[tuple[str, str]]:
+def _list_book_warnings(outcome: BookOutcome | None) -> Iterator[tuple[str, str]]:
     if outcome is None:
         yield "Årets bokföring är inte inläst.", "books.year"
     elif not outcome.whole_year:
         yield f"Bokföringen går bara till och med {outcome.ends_on}.", "books.year"
 
 
-def _lacks_of_efforts(outlook: Outlook) -> Iterator[tuple[str, str]]:
+def _list_initiative_warnings(outlook: Outlook) -> Iterator[tuple[str, str]]:
     if outlook.plan is None or not outlook.plan.adopted:
         yield "Året har ingen fastställd budget.", "budget.year"
-    if loose := outlook.ledger.total(Measure.BOOKED, outlook.year, UNALLOCATED):
+    if unallocated_ore := outlook.ledger.total(Measure.BOOKED, outlook.year, UNALLOCATED):
         yield (
-            f"{format_kronor(loose)} i insatskostnader är inte bokfört på någon enskild insats.",
+            (
+                f"{format_kronor(unallocated_ore)} i insatskostnader är inte bokfört på någon "
+                "enskild insats."
+            ),
             "books.year",
         )
 
 
-def _amounts(outlook: Outlook, outcome: BookOutcome | None, activity: Activity) -> Facts:
+def _build_amount_facts(outlook: Outlook, outcome: BookOutcome | None, activity: Activity) -> Facts:
     """Return an activity's budget and outcome, using its grant if it has no budget row."""
     ledger, year, facts = outlook.ledger, outlook.year, {}
     if outlook.plan and (budgeted := ledger.total(Measure.BUDGET, year, activity)):
@@ -118,11 +137,13 @@ def _amounts(outlook: Outlook, outcome: BookOutcome | None, activity: Activity) 
     elif activity.is_funded:
         facts["budget"] = Fact(ledger.total(Measure.GRANTED, year, activity), "Beviljat för året.")
     if outcome and ledger.list_entries(Measure.BOOKED, year, activity):
-        facts["outcome"] = Fact(ledger.total(Measure.BOOKED, year, activity), of_books(outcome))
+        facts["outcome"] = Fact(
+            ledger.total(Measure.BOOKED, year, activity), describe_books_source(outcome)
+        )
     return facts
 
 
-def _initiatives(
+def _build_initiative_values(
     session: Session, outlook: Outlook, outcome: BookOutcome | None
 ) -> Iterator[exports.InitiativeValues]:
     year = outlook.year
@@ -140,56 +161,80 @@ def _initiatives(
     answers = map_answers_by_application(session, ids)
     is_esf = Application.kind == ApplicationKind.ESF
     esf_ids = set(session.scalars(select(Application.id).where(Application.id.in_(ids), is_esf)))
-    for found in exported:
-        amounts = _amounts(outlook, outcome, build_initiative_activity(found))
-        key = found.application_id
-        facts = _described(found, answers[key], is_esf=key in esf_ids)
-        facts = facts | _participants(reported, found) | amounts
-        without = frozenset() if found.direction is InitiativeDirection.INDIVIDUAL else _BY_GENDER
-        yield exports.InitiativeValues(str(found.id), found.name, facts, without)
+    for exported_initiative in exported:
+        amounts = _build_amount_facts(
+            outlook, outcome, build_initiative_activity(exported_initiative)
+        )
+        application_id = exported_initiative.application_id
+        facts = _build_description_facts(
+            exported_initiative, answers[application_id], is_esf=application_id in esf_ids
+        )
+        facts = facts | _build_participant_facts(reported, exported_initiative) | amounts
+        without = (
+            frozenset()
+            if exported_initiative.direction is InitiativeDirection.INDIVIDUAL
+            else _BY_GENDER
+        )
+        yield exports.InitiativeValues(
+            str(exported_initiative.id), exported_initiative.name, facts, without
+        )
 
 
-def _projects(outlook: Outlook, outcome: BookOutcome | None) -> Iterator[exports.InitiativeValues]:
+def _build_project_values(
+    outlook: Outlook, outcome: BookOutcome | None
+) -> Iterator[exports.InitiativeValues]:
     """Yield what is booked on anything but an initiative with an agreement in Klubba."""
     for activity in outlook.ledger.list_activities(outlook.year, [Measure.BOOKED]):
         if activity.is_named and not activity.initiative_id:
-            facts = {"name": Fact(activity.name, "Bokföringen.")} | _amounts(
+            facts = {"name": Fact(activity.name, "Bokföringen.")} | _build_amount_facts(
                 outlook, outcome, activity
             )
             # Values that the office has typed or ticked are stored under this key.
             yield exports.InitiativeValues(
                 f"p{crc32(activity.name.encode())}", activity.name, facts
             )
-    if loose := outlook.ledger.total(Measure.BOOKED, outlook.year, UNALLOCATED):
-        others = frozenset(TOOLS["finsam"].blocks[INITIATIVE].fields) - {"outcome"}
-        fact = Fact(loose, "Bokfört utan insats. Fördela det på insatsernas utfall med Ändra.")
-        yield exports.InitiativeValues("rest", UNALLOCATED.name, {"outcome": fact}, others)
+    if unallocated_ore := outlook.ledger.total(Measure.BOOKED, outlook.year, UNALLOCATED):
+        omitted_fields = frozenset(TOOLS["finsam"].blocks[INITIATIVE].fields) - {"outcome"}
+        fact = Fact(
+            unallocated_ore, "Bokfört utan insats. Fördela det på insatsernas utfall med Ändra."
+        )
+        yield exports.InitiativeValues("rest", UNALLOCATED.name, {"outcome": fact}, omitted_fields)
 
 
-def _described(found: Initiative, answers: Mapping[str, Any], *, is_esf: bool) -> Facts:
+def _build_description_facts(
+    initiative: Initiative, answers: Mapping[str, Any], *, is_esf: bool
+) -> Facts:
     group: Mapping[str, Any] = answers.get("target_group", {})
-    planned = [n for key in ("women", "men", "other") if isinstance(n := group.get(key), int)]
-    applied = {
+    planned = [
+        count for key in ("women", "men", "other") if isinstance(count := group.get(key), int)
+    ]
+    from_application = {
         "target_group": " ".join((group.get("description") or "").split()) or None,
         "method": _METHODS.get(answers.get("follow_up", {}).get("method", "")),
-        "esf": None if found.moved_in else "Ja" if is_esf else "Nej",
+        "esf": None if initiative.moved_in else "Ja" if is_esf else "Nej",
         "planned": sum(planned) if planned else None,
         "planned_women": group.get("women"),
         "planned_men": group.get("men"),
     }
     return {
-        "name": Fact(found.name),
-        "direction": Fact(DIRECTION_WORDS[found.direction]),
-        "starts_on": Fact(str(found.starts_on)),
-        "ends_on": Fact(str(found.ends_on)),
-    } | {key: Fact(one, "Ansökan.") for key, one in applied.items() if one is not None}
+        "name": Fact(initiative.name),
+        "direction": Fact(DIRECTION_WORDS[initiative.direction]),
+        "starts_on": Fact(str(initiative.starts_on)),
+        "ends_on": Fact(str(initiative.ends_on)),
+    } | {
+        key: Fact(answer, "Ansökan.")
+        for key, answer in from_application.items()
+        if answer is not None
+    }
 
 
-def _participants(reported: reports.Situation, found: Initiative) -> Facts:
-    standing = next((one for one in reported.standings if one.initiative is found), None)
+def _build_participant_facts(reported: reports.Situation, initiative: Initiative) -> Facts:
+    standing = next(
+        (candidate for candidate in reported.standings if candidate.initiative is initiative), None
+    )
     if standing is None or standing.latest is None:
         return {}
     source = f"Rapporterna. {standing.reporting}"
-    line = {key: n or 0 for key, n in reported.results.lines.get(found.id, {}).items()}
-    everybody = line["participants"] + line["volume"] if line else standing.attended
-    return {key: Fact(n, source) for key, n in (line | {"participants": everybody}).items()}
+    line = {key: count or 0 for key, count in reported.results.lines.get(initiative.id, {}).items()}
+    total = line["participants"] + line["volume"] if line else standing.attended
+    return {key: Fact(count, source) for key, count in (line | {"participants": total}).items()}

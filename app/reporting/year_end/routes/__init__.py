@@ -25,38 +25,45 @@ from app.meetings.calendar import services as calendar
 from app.meetings.calendar.domain import NOT_OURS
 from app.reporting.annual_report import domain as life
 from app.reporting.annual_report import queries as annual_report_queries
-from app.reporting.annual_report.domain import journey
+from app.reporting.annual_report.domain import progress
 from app.reporting.year_end import domain, queries
-from app.reporting.year_end.domain import AUDIT_YEAR, HANDLE_YEAR, SEE_YEAR, Facts, Stage, Want
+from app.reporting.year_end.domain import (
+    AUDIT_YEAR,
+    HANDLE_YEAR,
+    SEE_YEAR,
+    Facts,
+    MissingItem,
+    Stage,
+)
 from app.reporting.year_end.queries import Year
 
 if TYPE_CHECKING:
     from app.reporting.annual_report.models import YearDocument
 
 
-def opens(path: str, obj: object = None) -> str:
+def path_if_allowed(path: str, subject: object = None) -> str:
     """Return another package's URL path if the user may open it, otherwise ""."""
     try:
         endpoint, values = current_app.url_map.bind("").match(path)
     except HTTPException:
         return ""
-    return path if url_if_allowed(endpoint, obj, **values) else ""
+    return path if url_if_allowed(endpoint, subject, **values) else ""
 
 
 def document_link(document: YearDocument) -> PanelLink:
     """Build the link to a year document, with its state and where it was adopted."""
     adopted_on = document.adopted_on
     return PanelLink(
-        life.KIND_WORDS[document.kind],
-        opens(document.path, document),
-        life.decided_in(document.paragraph_label, adopted_on) if adopted_on else "",
-        life.STATE_WORDS[document.state],
+        life.KIND_LABELS[document.kind],
+        path_if_allowed(document.path, document),
+        life.format_decision_reference(document.paragraph_label, adopted_on) if adopted_on else "",
+        life.STATE_LABELS[document.state],
         life.STATE_MARKS[document.state],
     )
 
 
 pages = Blueprint("year", __name__, url_prefix="/aret")
-_WAIVER = f"/<int:year>/galler-inte/<any({', '.join(domain.DUTY_OF)}):stage>"
+_WAIVER = f"/<int:year>/galler-inte/<any({', '.join(domain.DUTY_BY_STAGE)}):stage>"
 
 
 @pages.get("")
@@ -64,115 +71,143 @@ _WAIVER = f"/<int:year>/galler-inte/<any({', '.join(domain.DUTY_OF)}):stage>"
 def index() -> ViewResponse:
     """Redirect to the year with the most urgent step."""
     today = clock.today()
-    near = [queries.of_year(db.session(), today.year + at).facts for at in (-1, 0, 1)]
-    return redirect_to("year.show", year=domain.most_pressing(near, today))
+    nearby_years = [
+        queries.load_year(db.session(), today.year + offset).facts for offset in (-1, 0, 1)
+    ]
+    return redirect_to("year.show", year=domain.find_most_urgent_year(nearby_years, today))
 
 
 @pages.get("/<int:year>")
 @requires(SEE_YEAR)
 def show(year: int) -> ViewResponse:
     """Show how far a year has come, and what is missing."""
-    session, handles = db.session(), require_actor().may(HANDLE_YEAR)
-    found = queries.of_year(session, require_budget_year(year))
-    locked = found.facts.reached(PaperKind.ANNUAL, life.DocumentState.PROPOSED)
-    booked = locked or found.facts.booked_to is not None
+    session, may_handle = db.session(), require_actor().may(HANDLE_YEAR)
+    year_status = queries.load_year(session, require_budget_year(year))
+    locked = year_status.facts.reached(PaperKind.ANNUAL, life.DocumentState.PROPOSED)
+    booked = locked or year_status.facts.booked_to is not None
     closing = statements.build_closing_statements(session, year, overview=False) if booked else None
-    facts = replace(found.facts, disagrees=closing is not None and closing.disagrees)
-    every = domain.steps(facts)
-    now = domain.current(every)
-    wants = [*_wants(found, facts, now.stage)] if now else []
-    early = now is not None and now.opens_on > facts.today
-    besides = [*_besides(found, closing, now.stage if now else None)]
-    missing = [*(() if early else wants), *besides]
+    facts = replace(year_status.facts, disagrees=closing is not None and closing.disagrees)
+    year_steps = domain.build_steps(facts)
+    current_step = domain.find_current_step(year_steps)
+    step_items = (
+        [*_list_step_missing_items(year_status, facts, current_step.stage)] if current_step else []
+    )
+    is_early = current_step is not None and current_step.opens_on > facts.today
+    side_items = [
+        *_list_side_warnings(year_status, closing, current_step.stage if current_step else None)
+    ]
+    missing = [*(() if is_early else step_items), *side_items]
     # While the present step is not due, what can be done meanwhile is the next thing.
-    meanwhile = next((one for one in besides if one.label), None) if early else None
+    meanwhile = (
+        next((side_item for side_item in side_items if side_item.label), None) if is_early else None
+    )
     return render_template(
         "reporting/year_end/show.html",
         year=year,
-        years=year_tabs(queries.years(session, year), year, ".show"),
-        steps=every,
-        now=now,
-        early=early,
-        late=now is not None and now.day is not None and now.day < facts.today,
-        first=wants[0] if wants and handles else None,
-        meanwhile=meanwhile if handles else None,
-        missing=missing if handles else [replace(one, href="") for one in missing],
-        parts=parts(found, closing),
-        waivable=now is not None and domain.can_be_waived(facts, now.stage),
-        waived={one: domain.WAIVED_WORDS[one] for one in domain.waived(facts) if handles},
-        entries=queries.events(session, year) if require_actor().may(AUDIT_YEAR) else None,
+        years=year_tabs(queries.list_years(session, year), year, ".show"),
+        steps=year_steps,
+        now=current_step,
+        early=is_early,
+        late=current_step is not None
+        and current_step.day is not None
+        and current_step.day < facts.today,
+        first=step_items[0] if step_items and may_handle else None,
+        meanwhile=meanwhile if may_handle else None,
+        missing=missing
+        if may_handle
+        else [replace(missing_item, href="") for missing_item in missing],
+        parts=group_year_links(year_status, closing),
+        waivable=current_step is not None and domain.can_be_waived(facts, current_step.stage),
+        waived={
+            stage: domain.WAIVABLE_LABELS[stage]
+            for stage in domain.list_waived_stages(facts)
+            if may_handle
+        },
+        entries=queries.list_audit_entries(session, year)
+        if require_actor().may(AUDIT_YEAR)
+        else None,
     )
 
 
-def _wants(found: Year, facts: Facts, stage: Stage) -> Iterator[Want]:
-    if stage is Stage.BUDGET and found.budgets and found.budgets[0].heard:
+def _list_step_missing_items(
+    year_status: Year, facts: Facts, stage: Stage
+) -> Iterator[MissingItem]:
+    if stage is Stage.BUDGET and year_status.budgets and year_status.budgets[0].heard:
         text = "Paragrafen om budgeten är justerad, men avviker från förslaget."
-        yield Want(text, f"/budget/{facts.year}", "Ange vad styrelsen beslutade")
+        yield MissingItem(text, f"/budget/{facts.year}", "Ange vad styrelsen beslutade")
     in_books = stage in {Stage.INTERIM, Stage.CLOSING} and not facts.is_booked
-    waiting = books.find_pending_book(db.session(), facts.year) if in_books else None
-    if waiting:
+    pending_book = books.find_pending_book(db.session(), facts.year) if in_books else None
+    if pending_book:
         text = f"En fil för {facts.year} är inläst, men den används inte ännu."
-        yield Want(text, waiting.place, "Slutför bokföringen")
+        yield MissingItem(text, pending_book.place, "Slutför bokföringen")
     yield from (
-        one for one in domain.wants(facts, stage) if not (waiting and one.href == "/bokforing")
+        missing
+        for missing in domain.list_missing_items(facts, stage)
+        if not (pending_book and missing.href == "/bokforing")
     )
-    yield from _of_document(found, stage)
+    yield from _list_document_next_step(year_status, stage)
 
 
-def _of_document(found: Year, stage: Stage) -> Iterator[Want]:
+def _list_document_next_step(year_status: Year, stage: Stage) -> Iterator[MissingItem]:
     """Yield the next action on the document that completes a stage, if it has been started."""
-    kind = domain.DOCUMENT_OF.get(stage)
-    document = found.documents.get(kind) if kind else None
+    kind = domain.DOCUMENT_BY_STAGE.get(stage)
+    document = year_status.documents.get(kind) if kind else None
     if document is None:
         return
     if document.state is life.DocumentState.DRAFTING:
         text = (
             f"{document.title} är ett utkast. "
-            f"{annual_report_queries.sent_back(db.session(), document)}"
+            f"{annual_report_queries.get_referral_text(db.session(), document)}"
         )
-        yield Want(text.strip(), document.path, "Fortsätt skriva")
+        yield MissingItem(text.strip(), document.path, "Fortsätt skriva")
         return
-    step = journey.next_step(annual_report_queries.standing(db.session(), document))
+    step = progress.next_step(annual_report_queries.load_progress(db.session(), document))
     if step.stage and step.page:
-        yield Want(step.text, f"{document.path}/{step.page}", step.label)
+        yield MissingItem(step.text, f"{document.path}/{step.page}", step.label)
     elif step.stage:
-        yield Want(step.text, document.path, f"Öppna {life.THE_KIND[document.kind]}")
+        yield MissingItem(
+            step.text, document.path, f"Öppna {life.KIND_DEFINITE_FORMS[document.kind]}"
+        )
 
 
-def _besides(found: Year, closing: Statements | None, stage: Stage | None) -> Iterator[Want]:
+def _list_side_warnings(
+    year_status: Year, closing: Statements | None, stage: Stage | None
+) -> Iterator[MissingItem]:
     """Yield the things that need attention but do not block the current step."""
-    facts = found.facts
-    for since in closing.faults if closing and stage else ():
-        if since.key == checks.OUTDATED_CHECK_KEY:
-            yield Want(since.text, since.href, kind="warning")
+    facts = year_status.facts
+    for fault in closing.faults if closing and stage else ():
+        if fault.key == checks.OUTDATED_CHECK_KEY:
+            yield MissingItem(fault.text, fault.href, kind="warning")
     if closing and stage and not facts.reached(closing.kind, life.DocumentState.PROPOSED):
         planning_left = stage in {Stage.PLAN, Stage.CONSULTATION, Stage.BUDGET}
-        for one in closing.faults if planning_left else closing.remarks:
-            yield Want(one.text, one.href or f"/aret/{facts.year}/bokslut", kind="warning")
-    for own in () if facts.is_over else (Stage.BUDGET, Stage.INTERIM):
-        kind = domain.DOCUMENT_OF[own]
+        for remark in closing.faults if planning_left else closing.remarks:
+            yield MissingItem(
+                remark.text, remark.href or f"/aret/{facts.year}/bokslut", kind="warning"
+            )
+    for document_stage in () if facts.is_over else (Stage.BUDGET, Stage.INTERIM):
+        kind = domain.DOCUMENT_BY_STAGE[document_stage]
         decided = facts.reached(kind, life.DocumentState.ADOPTED)
         if decided or (kind is PaperKind.PLAN and facts.budget_adopted_on):
-            for want in _of_document(found, own):
-                text = f"{want.label}: {life.KIND_WORDS[kind].lower()}."
-                yield replace(want, text=text, kind="warning")
-    owing = (
+            for missing in _list_document_next_step(year_status, document_stage):
+                text = f"{missing.label}: {life.KIND_LABELS[kind].lower()}."
+                yield replace(missing, text=text, kind="warning")
+    shares = (
         budget.list_shares_for_year(db.session(), facts.year)
         if facts.today.year == facts.year
         else ()
     )
-    if unasked := [one.name for one in owing if one.to_request and not one.requested]:
+    if unasked := [share.name for share in shares if share.to_request and not share.requested]:
         text = f"Årets bidrag är inte begärt från {join_words(unasked)}."
-        yield Want(text, f"/bidrag/{facts.year}", "Begär medlemmarnas bidrag", "warning")
+        yield MissingItem(text, f"/bidrag/{facts.year}", "Begär medlemmarnas bidrag", "warning")
 
 
 @pages.post(_WAIVER)
 @requires(HANDLE_YEAR)
 def waive(year: int, stage: str) -> ViewResponse:
     """Record that a step does not apply to the association that year."""
-    kind = domain.DUTY_OF[Stage(stage)]
+    kind = domain.DUTY_BY_STAGE[Stage(stage)]
     with db.transaction() as session:
-        facts = queries.of_year(session, require_budget_year(year)).facts
+        facts = queries.load_year(session, require_budget_year(year)).facts
         if allowed := domain.can_be_waived(facts, Stage(stage)):
             calendar.mark_duty(
                 session,
@@ -192,10 +227,10 @@ def waive(year: int, stage: str) -> ViewResponse:
 @requires(HANDLE_YEAR)
 def unwaive(year: int, stage: str) -> ViewResponse:
     """Undo that a step was marked as not applying; a step that is really done stays."""
-    kind = domain.DUTY_OF[Stage(stage)]
+    kind = domain.DUTY_BY_STAGE[Stage(stage)]
     with db.transaction() as session:
         if (
-            queries.of_year(session, require_budget_year(year)).facts.duties[kind].reference
+            queries.load_year(session, require_budget_year(year)).facts.duties[kind].reference
             != NOT_OURS
         ):
             return redirect_to("year.show", year=year)
@@ -205,42 +240,53 @@ def unwaive(year: int, stage: str) -> ViewResponse:
     return flash_and_redirect("Markeringen är ångrad.", "year.show", year=year)
 
 
-def _document(found: Year, kind: PaperKind) -> PanelLink:
+def _build_document_link(year_status: Year, kind: PaperKind) -> PanelLink:
     """Build the link to a document, or for the office to start one if it is not too late."""
-    if kind in found.documents:
-        return document_link(found.documents[kind])
-    in_time = kind is PaperKind.ANNUAL or not found.facts.is_over
-    path = life.path(kind, found.facts.year) if in_time and require_actor().may(HANDLE_YEAR) else ""
-    return PanelLink(life.KIND_WORDS[kind], path, state="Inte påbörjad")
+    if kind in year_status.documents:
+        return document_link(year_status.documents[kind])
+    in_time = kind is PaperKind.ANNUAL or not year_status.facts.is_over
+    path = (
+        life.document_path(kind, year_status.facts.year)
+        if in_time and require_actor().may(HANDLE_YEAR)
+        else ""
+    )
+    return PanelLink(life.KIND_LABELS[kind], path, state="Inte påbörjad")
 
 
-def _tables(name: str, year: int, closing: Statements | None) -> PanelLink:
-    word, mark = "", ""
+def _build_statements_link(name: str, year: int, closing: Statements | None) -> PanelLink:
+    state_label, mark = "", ""
     if closing and closing.disagrees:
-        word, mark = "Stämmer inte", "missing"
+        state_label, mark = "Stämmer inte", "missing"
     elif closing:
-        word, mark = ("Att se över", "warning") if closing.faults else ("Stämmer", "done")
-    return PanelLink(name, url_for("statements.year", year=year), "Tabeller och noter", word, mark)
+        state_label, mark = ("Att se över", "warning") if closing.faults else ("Stämmer", "done")
+    return PanelLink(
+        name, url_for("statements.year", year=year), "Tabeller och noter", state_label, mark
+    )
 
 
-def _before(found: Year) -> Iterator[PanelLink]:
-    year, talks = found.facts.year, found.consultation
+def _list_links_before_year(year_status: Year) -> Iterator[PanelLink]:
+    year, consultation = year_status.facts.year, year_status.consultation
     yield PanelLink("Medlemmarnas bidrag", f"/bidrag/{year}")
-    mark, word = STATE_TAGS[found.budgets[0].state] if found.budgets else ("", "Inte påbörjad")
-    version = f"Version {found.budgets[0].number}" if found.budgets[1:] else ""
-    yield PanelLink("Budget", f"/budget/{year}", version, word, mark)
+    mark, state_label = (
+        STATE_TAGS[year_status.budgets[0].state] if year_status.budgets else ("", "Inte påbörjad")
+    )
+    version = f"Version {year_status.budgets[0].number}" if year_status.budgets[1:] else ""
+    yield PanelLink("Budget", f"/budget/{year}", version, state_label, mark)
     yield PanelLink("Förbundets mål", url_if_allowed("social_accounts.year", year=year))
-    if talks:
-        note = f"{sum(bool(one.answer) for one in talks.views)} av {len(talks.views)} har svarat"
-        word, mark = ("Avslutat", "done") if talks.closed_on else ("Pågår", "current")
-        yield PanelLink("Medlemssamråd", f"/samrad/{year}", note, word, mark)
-    elif found.budgets and not found.facts.budget_adopted_on:
+    if consultation:
+        note = (
+            f"{sum(bool(view.answer) for view in consultation.views)} av "
+            f"{len(consultation.views)} har svarat"
+        )
+        state_label, mark = ("Avslutat", "done") if consultation.closed_on else ("Pågår", "current")
+        yield PanelLink("Medlemssamråd", f"/samrad/{year}", note, state_label, mark)
+    elif year_status.budgets and not year_status.facts.budget_adopted_on:
         yield PanelLink("Medlemssamråd", f"/samrad/{year}", state="Inte utskickat")
-    yield _document(found, PaperKind.PLAN)
+    yield _build_document_link(year_status, PaperKind.PLAN)
 
 
-def _during(found: Year, closing: Statements | None) -> Iterator[PanelLink]:
-    facts, year = found.facts, found.facts.year
+def _list_links_during_year(year_status: Year, closing: Statements | None) -> Iterator[PanelLink]:
+    facts, year = year_status.facts, year_status.facts.year
     yield PanelLink("Ekonomi", f"/ekonomi/{year}", "Budget, beviljat, bokfört och prognos")
     if facts.booked_to:
         note = f"Inläst till och med den {format_day(facts.booked_to)}"
@@ -248,17 +294,17 @@ def _during(found: Year, closing: Statements | None) -> Iterator[PanelLink]:
     else:
         yield PanelLink("Bokföring", "/bokforing", state="Inte inläst")
     if closing and closing.kind is PaperKind.INTERIM:
-        yield _tables("Delårsbokslut", year, closing)
+        yield _build_statements_link("Delårsbokslut", year, closing)
     yield PanelLink("Indikatorer", url_if_allowed("indicators.year", year=year))
-    if facts.wants_interim or PaperKind.INTERIM in found.documents:
-        yield _document(found, PaperKind.INTERIM)
+    if facts.wants_interim or PaperKind.INTERIM in year_status.documents:
+        yield _build_document_link(year_status, PaperKind.INTERIM)
 
 
-def _after(found: Year, closing: Statements | None) -> Iterator[PanelLink]:
-    year = found.facts.year
+def _list_links_after_year(year_status: Year, closing: Statements | None) -> Iterator[PanelLink]:
+    year = year_status.facts.year
     if closing is None or closing.kind is PaperKind.ANNUAL:
-        yield _tables("Bokslut", year, closing)
-    yield _document(found, PaperKind.ANNUAL)
+        yield _build_statements_link("Bokslut", year, closing)
+    yield _build_document_link(year_status, PaperKind.ANNUAL)
     yield PanelLink("Revision", url_if_allowed("audit.show", year=year), "Underlag för revisorerna")
     yield PanelLink("Uppföljning Finsam", url_if_allowed("exports.page", year=year, name="finsam"))
     yield PanelLink(
@@ -266,12 +312,15 @@ def _after(found: Year, closing: Statements | None) -> Iterator[PanelLink]:
     )
 
 
-def parts(found: Year, closing: Statements | None) -> dict[str, list[PanelLink]]:
+def group_year_links(year_status: Year, closing: Statements | None) -> dict[str, list[PanelLink]]:
     """Return the pages of the year that this reader may open, by heading."""
-    every = {"Inför året": _before(found)}
-    if found.facts.year <= found.facts.today.year:
-        every |= {"Under året": _during(found, closing), "Efter året": _after(found, closing)}
+    links_by_heading = {"Inför året": _list_links_before_year(year_status)}
+    if year_status.facts.year <= year_status.facts.today.year:
+        links_by_heading |= {
+            "Under året": _list_links_during_year(year_status, closing),
+            "Efter året": _list_links_after_year(year_status, closing),
+        }
     return {
-        name: [one for one in links if one.href and opens(one.href)]
-        for name, links in every.items()
+        heading: [link for link in links if link.href and path_if_allowed(link.href)]
+        for heading, links in links_by_heading.items()
     }

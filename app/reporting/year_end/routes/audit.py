@@ -26,16 +26,24 @@ from app.reporting.annual_report.domain import DocumentState
 from app.reporting.year_end import domain, queries, routes
 
 pages = Blueprint("audit", __name__, url_prefix="/aret/<int:year>/revision")
-_PAID = (Measure.PAID_IN_YEAR, Measure.PAID_FOR_YEAR)
+_PAID_MEASURES = (Measure.PAID_IN_YEAR, Measure.PAID_FOR_YEAR)
 
 
-def _minutes(year: int, adopted_on: date | None) -> Iterator[tuple[date, str, str]]:
+def _list_minutes(year: int, adopted_on: date | None) -> Iterator[tuple[date, str, str]]:
     """Yield (day, body, URL) of the year's minutes, and of those adopting its report."""
-    for one in queries.meetings_of(db.session(), year, also=adopted_on):
-        href = url_if_allowed("minutes.read", one, day=one.day) if one.state in ATTESTED else ""
-        yield one.held_on, one.body.name, href
-    for old in queries.earlier_minutes_of(db.session(), year):
-        yield old.held_on, old.body.name, url_if_allowed("earlier.read", old, minutes_id=old.id)
+    for meeting in queries.list_held_meetings(db.session(), year, also=adopted_on):
+        href = (
+            url_if_allowed("minutes.read", meeting, day=meeting.day)
+            if meeting.state in ATTESTED
+            else ""
+        )
+        yield meeting.held_on, meeting.body.name, href
+    for earlier_minutes in queries.list_earlier_minutes(db.session(), year):
+        yield (
+            earlier_minutes.held_on,
+            earlier_minutes.body.name,
+            url_if_allowed("earlier.read", earlier_minutes, minutes_id=earlier_minutes.id),
+        )
 
 
 @pages.get("")
@@ -43,22 +51,28 @@ def _minutes(year: int, adopted_on: date | None) -> Iterator[tuple[date, str, st
 def show(year: int) -> ViewResponse:
     """Show the frozen report, the balances, the payments with both persons, and the minutes."""
     session = db.session()
-    written = annual_report_queries.of_year(session, require_budget_year(year))
-    frozen = {kind: one for kind, one in written.items() if one.state is not DocumentState.DRAFTING}
+    documents = annual_report_queries.map_documents_by_kind(session, require_budget_year(year))
+    frozen = {
+        kind: document
+        for kind, document in documents.items()
+        if document.state is not DocumentState.DRAFTING
+    }
     report = frozen.get(PaperKind.ANNUAL)
     booked, payments = (
         statements.find_latest_outcome(session, year),
         list_paid_in_or_for_year(session, year),
     )
     ledger = Ledger.on(read_entries(session, [year]), None)
-    cited = {grant.id: grant.decision_cited for one in payments for grant in one.grants}
-    places = map_decision_urls(session, require_actor(), set(cited.values()))
+    cited = {grant.id: grant.decision_cited for payment in payments for grant in payment.grants}
+    decision_urls = map_decision_urls(session, require_actor(), set(cited.values()))
     return render_template(
         "reporting/year_end/audit.html",
         year=year,
-        years=year_tabs(queries.years(session, year), year, ".show"),
+        years=year_tabs(queries.list_years(session, year), year, ".show"),
         report=report,
-        withdrawn=annual_report_queries.withdrawn(session, written.get(PaperKind.ANNUAL)),
+        withdrawn=annual_report_queries.describe_correction(
+            session, documents.get(PaperKind.ANNUAL)
+        ),
         papers=[routes.document_link(frozen[kind]) for kind in PaperKind if kind in frozen],
         found=statements.build_closing_statements(session, year, overview=False)
         if booked or report
@@ -70,11 +84,13 @@ def show(year: int) -> ViewResponse:
         paid_otherwise=[
             payment for payment in payments if payment.paid_on and payment.paid_on.year != year
         ],
-        totals=[(measure.heading(year), ledger.total(measure, year)) for measure in _PAID],
-        places={key: places.get(one, "") for key, one in cited.items()},
+        totals=[(measure.heading(year), ledger.total(measure, year)) for measure in _PAID_MEASURES],
+        places={key: decision_urls.get(citation, "") for key, citation in cited.items()},
         minutes=[
             {"text": f"{body} den {format_day(day)}", "href": href}
-            for day, body, href in sorted(_minutes(year, report.adopted_on if report else None))
+            for day, body, href in sorted(
+                _list_minutes(year, report.adopted_on if report else None)
+            )
         ],
     )
 

@@ -22,22 +22,22 @@ from app.kernel.http.web import (
     wants_json,
     year_tabs,
 )
-from app.reporting.annual_report.domain.outline import moved
+from app.reporting.annual_report.domain.outline import move_in_order
 from app.reporting.year_end import services
 from app.reporting.year_end.domain import exports
 from app.reporting.year_end.domain.exports import TOOLS, Kind, Value
 from app.reporting.year_end.queries import exports as queries
 
 pages = Blueprint("exports", __name__, url_prefix="/aret")
-_PAGE = "/<int:year>/export/<any(finsam, scb):name>"
+_PAGE_PATH = "/<int:year>/export/<any(finsam, scb):name>"
 _LABEL = "Eget värde"
 _HELP = "Lämna tomt för att använda det som Klubba har."
-_NONE_BELOW = NumberRange(min=0, message="Ett antal är aldrig mindre än noll.")
+_NOT_NEGATIVE = NumberRange(min=0, message="Ett antal är aldrig mindre än noll.")
 _FIELDS = {
     Kind.MONEY: MoneyField(
         _LABEL, [Optional()], description=f"Skriv hela beloppet i kronor. {_HELP}"
     ),
-    Kind.COUNT: WholeNumberField(_LABEL, [Optional(), _NONE_BELOW], description=_HELP),
+    Kind.COUNT: WholeNumberField(_LABEL, [Optional(), _NOT_NEGATIVE], description=_HELP),
     Kind.TEXT: TextField(_LABEL, limit=1000, description=_HELP),
 }
 
@@ -53,55 +53,55 @@ class OwnForm(Form):
         return {"own": None if self.own.data in {None, ""} else str(self.own.data)}
 
 
-def own_form(value: Value) -> OwnForm:
+def build_own_value_form(value: Value) -> OwnForm:
     """Return the form that suits a value, filled with the office's own."""
-    kind, own = value.field.kind, value.kept.own
-    shown = own if own is None or kind is Kind.TEXT else int(own)
-    return OwnForm.with_fields({"own": _FIELDS[kind]}, own=shown)
+    kind, own_value = value.field.kind, value.kept.own
+    initial = own_value if own_value is None or kind is Kind.TEXT else int(own_value)
+    return OwnForm.with_fields({"own": _FIELDS[kind]}, own=initial)
 
 
-@pages.get(_PAGE)
+@pages.get(_PAGE_PATH)
 @requires(exports.EXPORT)
 def page(year: int, name: str) -> ViewResponse:
     """Show a year's values in the tool's order, each to be copied and ticked."""
     session = db.session()
-    found, row = (
-        queries.export(session, name, require_budget_year(year)),
-        queries.tool_row(session, name),
+    export, row = (
+        queries.build_export(session, name, require_budget_year(year)),
+        queries.find_export_tool(session, name),
     )
-    this = clock.today().year
-    years = sorted({year, *range(this - 3, this + 1)}, reverse=True)
+    current_year = clock.today().year
+    years = sorted({year, *range(current_year - 3, current_year + 1)}, reverse=True)
     return render_template(
         "reporting/year_end/export.html",
         year=year,
         name=name,
         tool=TOOLS[name],
-        export=found,
+        export=export,
         lacks=[
             {"text": text, "href": url_for(endpoint, year=year), "kind": "warning"}
-            for text, endpoint in found.lacks
+            for text, endpoint in export.lacks
         ],
         tools=[
             {
-                "label": one.title,
+                "label": tool.title,
                 "href": url_for(".page", year=year, name=key),
                 "current": key == name,
             }
-            for key, one in TOOLS.items()
+            for key, tool in TOOLS.items()
         ],
         years=year_tabs(years, year, ".page", name=name),
         entries=audit_log.list_entries(session, row, limit=20) if row else (),
     )
 
 
-@pages.post(f"{_PAGE}/bock/<key>")
+@pages.post(f"{_PAGE_PATH}/bock/<key>")
 @requires(exports.EXPORT)
 def tick(year: int, name: str, key: str) -> ViewResponse:
     """Mark a value as transferred to the national tool, or remove that mark."""
     carried = request.form.get("carried")
     try:
         with db.transaction() as session:
-            services.tick(
+            services.set_transferred(
                 session,
                 actor=require_actor(),
                 name=name,
@@ -114,13 +114,13 @@ def tick(year: int, name: str, key: str) -> ViewResponse:
     return redirect_to("exports.page", year=year, name=name, _anchor=f"rad-{key}")
 
 
-@pages.route(f"{_PAGE}/varde/<key>", methods=GET_POST)
+@pages.route(f"{_PAGE_PATH}/varde/<key>", methods=GET_POST)
 @requires(exports.EXPORT)
 def own(year: int, name: str, key: str) -> ViewResponse:
     """Enter the office's own value where Klubba has none or a different one."""
-    value = queries.value(db.session(), name, require_budget_year(year), key)
-    form = own_form(value)
-    if form.run_on_submit(services.set_own, name=name, year=year, key=key):
+    value = queries.get_export_value(db.session(), name, require_budget_year(year), key)
+    form = build_own_value_form(value)
+    if form.run_on_submit(services.set_own_value, name=name, year=year, key=key):
         return flash_and_redirect(
             "Värdet är sparat.", "exports.page", year=year, name=name, _anchor=f"rad-{key}"
         )
@@ -129,11 +129,11 @@ def own(year: int, name: str, key: str) -> ViewResponse:
     )
 
 
-@pages.get(f"{_PAGE}/ordning")
+@pages.get(f"{_PAGE_PATH}/ordning")
 @requires(exports.EXPORT)
 def order(year: int, name: str) -> ViewResponse:
     """Show the page for changing the order and the unit, which apply to all years."""
-    layout = queries.layout(db.session(), name)
+    layout = queries.load_layout(db.session(), name)
     return render_template(
         "reporting/year_end/export_order.html",
         year=require_budget_year(year),
@@ -143,30 +143,36 @@ def order(year: int, name: str) -> ViewResponse:
     )
 
 
-@pages.post(f"{_PAGE}/ordning")
+@pages.post(f"{_PAGE_PATH}/ordning")
 @requires(exports.EXPORT)
 def arrange(year: int, name: str) -> ViewResponse:
     """Move a block or a field, or change the unit."""
-    act, _, key = request.form.get("do", "").partition(":")
+    action, _, key = request.form.get("do", "").partition(":")
     with db.transaction() as session:
-        if act == "unit":
+        if action == "unit":
             services.set_unit(session, actor=require_actor(), name=name, thousands=key == "tkr")
         else:
-            among = exports.siblings(TOOLS[name], queries.layout(session, name), key)
+            sibling_keys = exports.list_sibling_keys(
+                TOOLS[name], queries.load_layout(session, name), key
+            )
             dragged = request.form.get("order", "").split(",")
-            keys = moved(among, key, -1 if act == "up" else 1) if among else dragged
-            services.arrange(session, actor=require_actor(), name=name, keys=keys)
+            keys = (
+                move_in_order(sibling_keys, key, -1 if action == "up" else 1)
+                if sibling_keys
+                else dragged
+            )
+            services.reorder_keys(session, actor=require_actor(), name=name, keys=keys)
     if wants_json():
         return "", 204
     return redirect_to("exports.order", year=year, name=name, _anchor=f"rad-{key}" if key else None)
 
 
-@pages.get(f"{_PAGE}/uppgifter.xlsx")
+@pages.get(f"{_PAGE_PATH}/uppgifter.xlsx")
 @requires(exports.EXPORT)
 def excel(year: int, name: str) -> ViewResponse:
     """Download a tool's values for a year as an Excel file."""
-    found = queries.export(db.session(), name, require_budget_year(year))
+    export = queries.build_export(db.session(), name, require_budget_year(year))
     title = f"{TOOLS[name].title} {year}".replace(":", "")
-    table = exports.as_table(title, found.parts, thousands=found.layout.thousands)
-    remark = " ".join([*(text for text, _ in found.lacks), TOOLS[name].unverified])
+    table = exports.build_export_table(title, export.parts, thousands=export.layout.thousands)
+    remark = " ".join([*(text for text, _ in export.lacks), TOOLS[name].unverified])
     return download_xlsx(figures.render_workbook(title, [replace(table, remark=remark)]), title)

@@ -164,7 +164,7 @@ def bundles(session: Session, year: int) -> list[Bundle]:
         for _, own in groupby(versions, key=lambda version: version.meeting_id)
     ]
     found = [*meetings, *outside(session, year), *_earlier(session, year)]
-    found += [_year_document(session, one) for one in annual.final_ones(session, year)]
+    found += [_year_document(session, one) for one in annual.list_final_documents(session, year)]
     return sorted(found, key=lambda one: (one.held_on, one.key))
 
 

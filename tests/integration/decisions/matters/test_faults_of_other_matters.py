@@ -95,7 +95,7 @@ def test_the_old_buttons_of_a_budget_lead_to_the_paragraph(on_budget):
 def hold_on_report(session, world):
     report, meeting = year_documents.frozen(session, world), create_meeting(session, world)
     where = {"document_id": report.id, "meeting_id": meeting.id}
-    document_adopting.place(session, actor=cycle.office(world), **where)
+    document_adopting.place_on_agenda(session, actor=cycle.office(world), **where)
     return report, hold(session, world, meeting)
 
 

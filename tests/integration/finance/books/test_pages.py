@@ -279,7 +279,7 @@ def test_comparison_figures_never_displace_the_years_own_books(office):
 def booked_to(office, year):
     """Return the date a year is booked to, asserting that Året and the annual report agree."""
     office.session.commit()
-    day = year_end.of_year(office.session, year).facts.booked_to
+    day = year_end.load_year(office.session, year).facts.booked_to
     books = statements.build_money_statements(office.session, PaperKind.ANNUAL, year, signed=())
     assert any(lack.stops for lack in books.lacks) is (day != date(year, 12, 31))
     return day

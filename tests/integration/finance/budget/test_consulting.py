@@ -101,12 +101,14 @@ def test_a_link_ends_with_a_new_one_and_the_samrad_with_the_decision(desk, clien
 def test_the_whole_verksamhetsplan_goes_out_once_nothing_stops_it(desk, outbox):
     desk.share()
     desk.draft()
-    found = writing.begin(desk.session, actor=desk.actor, kind=PaperKind.PLAN, year=2018)
+    found = writing.create_document(desk.session, actor=desk.actor, kind=PaperKind.PLAN, year=2018)
 
     def write(text):
         for one in found.sections:
             own = {"section_id": one.id, "version": one.version_id, "heading": one.heading}
-            writing.write(desk.session, actor=desk.actor, document_id=found.id, text=text, **own)
+            writing.save_section(
+                desk.session, actor=desk.actor, document_id=found.id, text=text, **own
+            )
 
     write("Om 19121212-1212.")
     assert "Bara budgeten skickas ut" in desk.client.get(HOME).words

@@ -17,7 +17,7 @@ from app.funding.ledger.domain import Measure
 from app.funding.payments import queries as payments
 from app.funding.payments.services import adjusting
 from app.funding.rulings.queries import frame as frame_queries
-from app.reporting.year_end.queries.exports import export
+from app.reporting.year_end.queries.exports import build_export
 from tests.factories.economy import KR, RENT, STAFF, financed
 from tests.factories.reports import create_initiative, send_report
 
@@ -218,7 +218,7 @@ def test_a_row_that_is_joined_with_a_project_in_the_books_is_one_row_everywhere(
     assert [(row.label, row.cells[0].value, row.cells[1].value) for row in costs.rows[:-2]] == [
         ("Lotsen", 42_000 * KR, 90_000 * KR)
     ]
-    values = export(desk.session, "finsam", 2017).parts[2].values
+    values = build_export(desk.session, "finsam", 2017).parts[2].values
     assert {42_000 * KR, 90_000 * KR} <= {value.fact.value for value in values if value.fact}
     page = desk.send(row, desk.client.get(row).form(row) | {"same_as": ""})
     assert [cells(page, name)[3] for name in ("Lotsen", booked.name)] == ["–", "42 000"]

@@ -24,8 +24,8 @@ from app.funding.payments.domain import RequestContent
 from app.funding.payments.domain.account import Key
 from app.funding.payments.services import adjusting, requesting
 from app.kernel.core import clock
-from app.reporting.annual_report.services import draft_of, writing
-from app.reporting.year_end.queries.exports import export
+from app.reporting.annual_report.services import build_draft, writing
+from app.reporting.year_end.queries.exports import build_export
 from tests.factories.changes import KR, Story
 from tests.factories.reports import send_report
 from tests.support import measures
@@ -179,7 +179,7 @@ def test_every_place_shows_the_ledger_across_new_year(db_session, clock, new_cli
     )
     audit = " ".join(story.office.get("/aret/2017/revision").words.split())
     assert "Betalt under 2017 100 000 kr Utbetalt för 2017 125 000 kr" in audit
-    values = export(db_session, "finsam", 2017).values
+    values = build_export(db_session, "finsam", 2017).values
     assert [value.fact.value for key, value in values.items() if "outcome" in key] == [
         0,
         125_000 * KR,
@@ -206,8 +206,10 @@ def check_earlier_days(story):
     participants = [int(paper.fields["deltagare"].value) for paper in (interim, annual)]
     assert participants[0] < participants[1]
 
-    document = writing.begin(db_session, actor=story.actor, kind=PaperKind.ANNUAL, year=2017)
-    (page,) = draft_of(db_session, document).pages
+    document = writing.create_document(
+        db_session, actor=story.actor, kind=PaperKind.ANNUAL, year=2017
+    )
+    (page,) = build_draft(db_session, document).pages
     printed = {row.label: row.cells[0].value for row in page.amounts.rows}
     assert printed == {"Beviljat": 150_000 * KR, "Förbrukat": 125_000 * KR}
 

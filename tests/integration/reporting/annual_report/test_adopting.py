@@ -68,7 +68,7 @@ def test_rule_dec_the_attested_minutes_adopt_it(office, db_session, world, direc
     assert f"{REPORT}/skriv-under" in asked[0].body
     make.decide(db_session, found, Verdict.REFER_BACK)
     assert found.state is DocumentState.ADOPTED
-    assert adopting.waiting(db_session) == ()
+    assert adopting.list_waiting_matters(db_session) == ()
 
 
 def decide_at_meeting(session, world, office, document, **ruling):
@@ -91,7 +91,9 @@ def test_a_referral_back_reopens_it(office, browser_of, db_session, world, propo
 
 def test_a_tabled_one_waits_for_the_next_meeting(office, db_session, world, director, proposal):
     decide_at_meeting(db_session, world, office, proposal, ruling_verdict="table")
-    assert [one.heading for one in adopting.waiting(db_session)] == ["Årsredovisning 2016"]
+    assert [one.heading for one in adopting.list_waiting_matters(db_session)] == [
+        "Årsredovisning 2016"
+    ]
     later = make_meetings.create_meeting(db_session, world)
     assert lifecycle.call_up_matter(db_session, director, proposal.case_id, later.id)
     assert not lifecycle.call_up_matter(db_session, director, proposal.case_id, later.id)
@@ -103,9 +105,9 @@ def test_a_tabled_one_waits_for_the_next_meeting(office, db_session, world, dire
 def test_it_follows_its_item_and_the_item_its_file(db_session, director, proposal, refusal):
     at = {"actor": director, "document_id": proposal.id}
     (meeting,) = agenda_queries.list_meetings_about_case(db_session, proposal.case_id)
-    adopting.reopen(db_session, **at)
-    adopting.freeze(db_session, **at)
-    adopting.place(db_session, **at, meeting_id=meeting.id)
+    adopting.reopen_document(db_session, **at)
+    adopting.freeze_document(db_session, **at)
+    adopting.place_on_agenda(db_session, **at, meeting_id=meeting.id)
     assert (proposal.frozen.number, annexes(db_session, proposal)) == (2, [proposal.frozen_id])
     planning.edit_meeting(
         db_session,
@@ -124,7 +126,7 @@ def test_it_follows_its_item_and_the_item_its_file(db_session, director, proposa
     agenda.remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
     register.treatment_changed(db_session, director, proposal.case_id)
     assert proposal.meeting_on is None
-    assert refusal(adopting.place, proposal, meeting_id=999) == "no_meeting"
+    assert refusal(adopting.place_on_agenda, proposal, meeting_id=999) == "no_meeting"
 
 
 @pytest.mark.parametrize(
@@ -153,9 +155,9 @@ def test_rule_dec_a_version_that_the_board_never_had_is_not_adopted_by_itself(
 ):
     held_on, ruling = kernel_clock.today(), decisions.build_ruling(db_session, proposal.case_id)
     clock.move(days=1)
-    adopting.reopen(db_session, actor=director, document_id=proposal.id)
+    adopting.reopen_document(db_session, actor=director, document_id=proposal.id)
     make.write(db_session, world, proposal, "events", "En faktura saknades.")
-    adopting.freeze(db_session, actor=director, document_id=proposal.id)
+    adopting.freeze_document(db_session, actor=director, document_id=proposal.id)
     decisions.record_paragraph(db_session, proposal.case_id, ruling=ruling, day=held_on)
     assert (proposal.state, proposal.paragraph_label) == (DocumentState.PROPOSED, "§ 7")
 
@@ -169,11 +171,11 @@ def test_rule_f18_the_plans_paragraph_adopts_the_budget_that_it_printed(
     drafting.save_draft(db_session, actor=director, row=row, version=version, amounts=amounts)
     found = make.written(db_session, world, PaperKind.PLAN, 2018)
     at = {"actor": director, "document_id": found.id}
-    adopting.freeze(db_session, **at)
+    adopting.freeze_document(db_session, **at)
     assert row.held
-    adopting.reopen(db_session, **at)
+    adopting.reopen_document(db_session, **at)
     assert not row.held
-    adopting.freeze(db_session, **at)
+    adopting.freeze_document(db_session, **at)
     assert "Siffrorna har ändrats" not in office.get(found.path).words
     make.place(db_session, world, found)
     meeting = agenda_queries.get_meeting_on(db_session, found.meeting_on)
@@ -200,13 +202,16 @@ def test_a_delarsrapport_is_frozen_adopted_and_sent(
     office.post(f"{found.path}/period", data={"until": "2017-03-31"})
     assert "jan–mar 2017" in office.get(f"{found.path}/text").words
     office.post(f"{found.path}/period", data={"until": "2017-01-31"})
-    adopting.freeze(db_session, actor=director, document_id=found.id)
+    adopting.freeze_document(db_session, actor=director, document_id=found.id)
     make.place(db_session, world, found)
     make.decide(db_session, found)
     assert found.final.data["underrubrik"] == "1 januari–31 januari 2017"
-    assert (found.final.data["underskrifter"], queries.awaited(db_session, found)) == ([], [])
+    assert (found.final.data["underskrifter"], queries.list_awaited_signers(db_session, found)) == (
+        [],
+        [],
+    )
     to = [sending.Recipient("Revisorn", "revisor@example.org")]
-    sending.send(db_session, actor=director, document_id=found.id, recipients=to)
+    sending.send_document(db_session, actor=director, document_id=found.id, recipients=to)
     assert "Dokumentet är fastställt och skickat." in office.get(found.path).words
     assert outbox()[-1].attachments[0]["filename"] == "Delårsrapport 2017.docx"
 
@@ -217,8 +222,8 @@ def test_a_file_that_is_exchanged_after_the_kallelse_says_so_and_the_board_is_to
     at = {"actor": director, "document_id": proposal.id}
     (meeting,) = agenda_queries.list_meetings_about_case(db_session, proposal.case_id)
     meeting.state = MeetingState.SUMMONED
-    adopting.reopen(db_session, **at)
-    adopting.freeze(db_session, **at)
+    adopting.reopen_document(db_session, **at)
+    adopting.freeze_document(db_session, **at)
     item = agenda_queries.find_item_about_case(
         db_session, meeting_id=meeting.id, case_id=proposal.case_id
     )

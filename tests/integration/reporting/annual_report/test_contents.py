@@ -65,7 +65,7 @@ def test_pictures_and_an_own_annex_are_frozen_archived_corrected_and_carried_ove
     at = {"actor": director, "document_id": document.id}
     assert refusal(contents.order_annexes, document, order=["annex-1"]) == "other_order"
 
-    adopting.freeze(db_session, **at)
+    adopting.freeze_document(db_session, **at)
     assert (
         refusal(contents.remove_picture, document, picture_id=document.pictures[0].id) == "frozen"
     )
@@ -73,7 +73,7 @@ def test_pictures_and_an_own_annex_are_frozen_archived_corrected_and_carried_ove
     make.decide(db_session, document)
     make.on_paper(db_session, world, document, slice(None))
 
-    paper = queries.frozen_paper(document)
+    paper = queries.load_frozen_paper(document)
     assert document.annexes == ["annex-1", "initiatives"]
     assert paper.annexes[0].parts[1].caption == "Foto: Bo"
     assert list_alt_texts(office.get(f"{REPORT}/dokument.docx").data) == [
@@ -90,11 +90,13 @@ def test_pictures_and_an_own_annex_are_frozen_archived_corrected_and_carried_ove
     assert [other.name for other in archived][-3:] == ["bild-1", "bild-2", "bild-3"]
 
     corrected = writing.begin_correction(db_session, **at, reason="Fel siffra.")
-    assert services.paper_of(db_session, corrected).annexes == paper.annexes
-    assert services.paper_of(db_session, corrected).cover == paper.cover
-    following = writing.begin(db_session, actor=director, kind=PaperKind.ANNUAL, year=2017)
+    assert services.load_paper(db_session, corrected).annexes == paper.annexes
+    assert services.load_paper(db_session, corrected).cover == paper.cover
+    following = writing.create_document(
+        db_session, actor=director, kind=PaperKind.ANNUAL, year=2017
+    )
     assert following.pictures == []
-    assert services.paper_of(db_session, following).annexes[0].parts == ("Hundra kom.",)
+    assert services.load_paper(db_session, following).annexes[0].parts == ("Hundra kom.",)
 
     at["document_id"] = corrected.id
     writing.remove_section(db_session, **at, section_id=corrected.sections[-1].id)
@@ -106,26 +108,26 @@ def test_a_draft_with_the_most_pictures_takes_no_more_and_can_be_discarded(
     db_session, world, director, refusal, monkeypatch
 ):
     monkeypatch.setattr(domain, "MAX_PICTURES", 1)
-    document = writing.begin(db_session, actor=director, kind=PaperKind.PLAN, year=2017)
+    document = writing.create_document(db_session, actor=director, kind=PaperKind.PLAN, year=2017)
     at = {"actor": director, "document_id": document.id}
     picture = {"file": services.Upload("a.png", draw("red")), "alt_text": "Röd"}
     contents.add_picture(db_session, **at, **picture, section_id=document.sections[0].id)
 
     assert refusal(contents.add_picture, document, **picture, section_id=None) == "many_pictures"
-    writing.discard(db_session, **at)
+    writing.discard_draft(db_session, **at)
     db_session.flush()
 
 
 def test_a_document_frozen_with_other_tables_is_not_said_to_have_changed(db_session, world):
     document = make.frozen(db_session, world)
-    paper = queries.frozen_paper(document)
+    paper = queries.load_frozen_paper(document)
     chapters = tuple(chapter for chapter in paper.chapters if chapter.heading != "Driftredovisning")
     document.figures_sha256 = "of other tables"
 
     document.chapters = snapshots.serialize_document(replace(paper, chapters=chapters))
-    assert services.changed_since(db_session, document) is not None
+    assert services.find_changes_since_freeze(db_session, document) is not None
     document.chapters = snapshots.serialize_document(replace(paper, chapters=chapters, edition=1))
-    assert services.changed_since(db_session, document) is None
+    assert services.find_changes_since_freeze(db_session, document) is None
 
 
 def test_every_audit_report_is_kept_sent_published_and_archived(
@@ -142,8 +144,10 @@ def test_every_audit_report_is_kept_sent_published_and_archived(
     office.post(f"{REPORT}/revisionsberattelse/{document.audits[1].file_id}/ta-bort")
     db_session.expire_all()
     member = world.members[0]
-    sending.send(db_session, **at, recipients=[sending.Recipient("K", "k@k.example", member.id)])
-    sending.publish(db_session, **at, public=True)
+    sending.send_document(
+        db_session, **at, recipients=[sending.Recipient("K", "k@k.example", member.id)]
+    )
+    sending.set_published(db_session, **at, public=True)
 
     assert [report.auditor for report in document.audits] == ["Staten", "Kommunerna"]
     assert [file["filename"] for file in outbox()[-1].attachments[1:]] == [
@@ -159,14 +163,14 @@ def test_every_audit_report_is_kept_sent_published_and_archived(
     office.post(release, data={"release_reason": "Ett påhittat nummer."})
     assert [path in visitor.get("/arsredovisningar").text for path in paths] == [True, True]
 
-    answer = sending.Answer(TODAY, granted=True)
-    sending.note_discharge(db_session, **at, member_id=member.id, answer=answer)
+    answer = sending.DischargeAnswer(TODAY, granted=True)
+    sending.record_discharge(db_session, **at, member_id=member.id, answer=answer)
     assert refusal(audits.remove_audit, document, file_id=ids[0]) == "audit_stays"
-    audits.take_audit(db_session, **at, auditor="Regionen", day=TODAY, file=make.AUDIT)
+    audits.register_audit_report(db_session, **at, auditor="Regionen", day=TODAY, file=make.AUDIT)
     assert refusal(audits.publish_audit, document, file_id=0) == "audit_came"
     assert [bool(report.published_on) for report in document.audits] == [True, True, False]
-    assert {row.sent_on for row in queries.discharges(db_session, 2016)} == {None}
-    sending.publish(db_session, **at, public=False)
+    assert {row.sent_on for row in queries.list_discharge_rows(db_session, 2016)} == {None}
+    sending.set_published(db_session, **at, public=False)
     assert [visitor.get(path).status_code for path in paths] == [404, 404]
 
 
@@ -176,10 +180,10 @@ def test_an_initiatives_page_has_accepted_words_as_the_office_left_them_and_no_s
     initiative = reports.create_initiative(db_session, director, "Bron", year=2016, summary="Kort.")
     accepted = reports.send_report(db_session, director, initiative, accept=True)
     unaccepted = reports.send_report(db_session, director, initiative)
-    document = writing.begin(db_session, actor=director, kind=PaperKind.ANNUAL, year=2016)
+    document = writing.create_document(db_session, actor=director, kind=PaperKind.ANNUAL, year=2016)
     path = f"{REPORT}/insatser/{initiative.id}"
 
-    (page,) = services.draft_of(db_session, document).pages
+    (page,) = services.build_draft(db_session, document).pages
     assert unaccepted.ends_on.year == 2016
     assert page.facts.texts["description"] == "Kort."
     assert page.facts.texts["events"] == accepted.answers["happened"]
@@ -187,17 +191,17 @@ def test_an_initiatives_page_has_accepted_words_as_the_office_left_them_and_no_s
 
     office.post(f"{path}?underlag=aldre", data=office.get(path).form())
     db_session.expire_all()
-    assert services.draft_of(db_session, document).pages[0].needs_review
+    assert services.build_draft(db_session, document).pages[0].needs_review
     office.post(path, data=office.get(path).form() | {"events": "Omskrivet.", "target_group": ""})
     db_session.expire_all()
-    (page,) = services.draft_of(db_session, document).pages
+    (page,) = services.build_draft(db_session, document).pages
     assert page.is_reviewed
     assert page.printed_texts == {"description": "Kort.", "events": "Omskrivet."}
     assert office.get(path).value("events") == "Omskrivet."
 
     mark = {"actor": director, "mark": Confidentiality("26 kap. 1 § OSL", "Förbundet", TODAY)}
     register.mark_case(db_session, **mark, case_id=initiative.case_id, serial=1)
-    assert services.draft_of(db_session, document).pages[0].printed_texts == {}
+    assert services.build_draft(db_session, document).pages[0].printed_texts == {}
     register.mark_case(db_session, **mark, case_id=initiative.case_id)
-    assert "Bron" not in snapshots.serialize_document(services.paper_of(db_session, document))
+    assert "Bron" not in snapshots.serialize_document(services.load_paper(db_session, document))
     assert office.get(path).status_code == 404

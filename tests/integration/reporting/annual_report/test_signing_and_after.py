@@ -60,7 +60,7 @@ def test_rule_f22_the_regulars_sign_with_their_function(office, browser_of, db_s
     assert "'funktion': 'Ordförande'" in printed
     for words in ("på papper", "under: bortrest", "§ 7 den 15"):
         assert words in printed
-    assert queries.sealed(db_session, found).sealed
+    assert queries.find_sealed_export(db_session, found).sealed
     assert calendar.find_duty_done(db_session, 2017, DutyKind.ANNUAL_REPORT).done_on == TODAY
     scan = chair.get(f"{REPORT}/filer/{found.signatures[1].paper_id}")
     assert scan.data == make.SCAN.content
@@ -94,19 +94,23 @@ def test_what_the_office_notes_is_checked_and_can_be_taken_back(
         ({"file": services.Upload("a.txt", b"Bo")}, "not_scan"),
     ):
         assert refusal(signing.sign_on_paper, found, **paper | wrong) == code
-    assert refusal(signing.excuse, found, person_id=ids[0], reason=" ") == "no_reason"
+    assert refusal(signing.excuse_signer, found, person_id=ids[0], reason=" ") == "no_reason"
     for one in ids[:4]:
-        signing.excuse(db_session, actor=director, document_id=found.id, person_id=one, reason="x")
-    assert refusal(signing.excuse, found, person_id=ids[4], reason="x") == "nobody_signs"
-    assert refusal(sending.send, found, recipients=[]) == "not_final"
-    assert refusal(audits.take_audit, found, **BY_AUDITOR) == "not_signed"
+        signing.excuse_signer(
+            db_session, actor=director, document_id=found.id, person_id=one, reason="x"
+        )
+    assert refusal(signing.excuse_signer, found, person_id=ids[4], reason="x") == "nobody_signs"
+    assert refusal(sending.send_document, found, recipients=[]) == "not_final"
+    assert refusal(audits.register_audit_report, found, **BY_AUDITOR) == "not_signed"
     assert refusal(sending.remove_discharge, found, member_id=1) == "not_audited"
     office.post(f"{REPORT}/underskrifter/{found.signatures[0].id}/ta-bort")
     assert "underskrift av Bo Almqvist och Mats Lundvall" in office.get(REPORT).words
     db_session.expire_all()
     make.on_paper(db_session, world, found, slice(None))
     noted = found.signatures[0].id
-    assert refusal(signing.take_back, found, signature_id=noted) == "signature_stays"
+    assert (
+        refusal(signing.remove_recorded_signature, found, signature_id=noted) == "signature_stays"
+    )
 
 
 @pytest.mark.both_databases
@@ -159,7 +163,10 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     assert "har inte fått ert beslut" in waiting[0].letter(TODAY).email.text
     assert (
         refusal(
-            audits.take_audit, found, **BY_AUDITOR | {"file": make.SCAN}, replaces_id=found.audit_id
+            audits.register_audit_report,
+            found,
+            **BY_AUDITOR | {"file": make.SCAN},
+            replaces_id=found.audit_id,
         )
         == "audit_stays"
     )
@@ -188,7 +195,7 @@ def test_the_public_reads_it_only_while_it_is_published(office, new_client, db_s
     assert anyone.get(file).data == office.get(f"{REPORT}/dokument.docx").data
     office.post(f"{REPORT}/publicera", data={"public": "no"})
     assert anyone.get(file).status_code == 404
-    assert not sealing.may_read(db_session, None, queries.sealed(db_session, found))
+    assert not sealing.may_read(db_session, None, queries.find_sealed_export(db_session, found))
 
 
 @pytest.mark.both_databases
@@ -197,7 +204,7 @@ def test_books_that_change_are_told_of_and_a_corrected_version_takes_the_whole_w
 ):
     old = make.signed(db_session, world)
     to = [sending.Recipient("Revisorn", "revisor@example.org")]
-    sending.send(db_session, actor=make.office(world), document_id=old.id, recipients=to)
+    sending.send_document(db_session, actor=make.office(world), document_id=old.id, recipients=to)
     make.book(db_session, world, costs=925_000)
     for path in ("/aret/2016", "/aret/2016/revision", REPORT, f"{REPORT}/text"):
         told = office.get(path).words.replace("\u00a0", " ")
@@ -212,14 +219,14 @@ def test_books_that_change_are_told_of_and_a_corrected_version_takes_the_whole_w
     for path in (REPORT, "/aret/2016/revision"):
         assert why in browser_of(world.auditor).get(path).words
     db_session.expire_all()
-    new = queries.find(db_session, PaperKind.ANNUAL, 2016)
+    new = queries.find_document(db_session, PaperKind.ANNUAL, 2016)
     assert calendar.find_duty_done(db_session, 2017, DutyKind.ANNUAL_REPORT) is None
-    assert refusal(sending.publish, old, public=True) == "replaced"
+    assert refusal(sending.set_published, old, public=True) == "replaced"
     assert refusal(writing.begin_correction, new, reason="Igen") == "not_adopted"
-    assert refusal(writing.discard, new) == "has_case"
+    assert refusal(writing.discard_draft, new) == "has_case"
 
-    adopting.freeze(db_session, actor=make.office(world), document_id=new.id)
-    (matter,) = adopting.waiting(db_session)
+    adopting.freeze_document(db_session, actor=make.office(world), document_id=new.id)
+    (matter,) = adopting.list_waiting_matters(db_session)
     assert (why in matter.background, "ersätta" in matter.ruling.clauses[-1]) == (True, True)
     make.decide(db_session, old, label="§ 8")
     make.decide(db_session, new, label="§ 9")
@@ -227,7 +234,7 @@ def test_books_that_change_are_told_of_and_a_corrected_version_takes_the_whole_w
     assert new.final.data["lage"].endswith(
         "Ersätter den version som fastställdes i § 7 den 15 februari 2017"
     )
-    sending.send(db_session, actor=make.office(world), document_id=new.id, recipients=to)
+    sending.send_document(db_session, actor=make.office(world), document_id=new.id, recipients=to)
     assert outbox()[-1].heading.startswith("Rättad årsredovisning 2016")
     assert "i dokumentet" not in office.get("/aret/2016").words
     assert (old.paragraph_label, old.state) == ("§ 7", DocumentState.SIGNED)
@@ -240,21 +247,21 @@ def test_books_that_change_are_told_of_and_a_corrected_version_takes_the_whole_w
 def answered(session, world, members):
     found = make.signed(session, world)
     at = {"actor": make.office(world), "document_id": found.id}
-    audits.take_audit(session, **at, **BY_AUDITOR)
+    audits.register_audit_report(session, **at, **BY_AUDITOR)
     for one in members:
-        answer = sending.Answer(TODAY, granted=True, extract=make.SCAN)
-        sending.note_discharge(session, **at, member_id=one.id, answer=answer)
+        answer = sending.DischargeAnswer(TODAY, granted=True, extract=make.SCAN)
+        sending.record_discharge(session, **at, member_id=one.id, answer=answer)
     return found
 
 
 def test_rule_f25_a_member_that_joined_later_is_not_waited_for(office, db_session, world, refusal):
     found, late = answered(db_session, world, world.members[:-1]), world.members[-1]
     assert refusal(writing.begin_correction, found, reason="Fel") == "answered"
-    sending.close_answered(db_session)
+    sending.close_fully_answered_documents(db_session)
     assert found.state is DocumentState.AUDITED
     page = f"/forbundet/medlemmar/{late.id}"
     office.post(page, data=office.get(page).form() | {"joined_on": "2017-01-01"})
-    sending.close_answered(db_session)
+    sending.close_fully_answered_documents(db_session)
     assert found.state is DocumentState.CLOSED
 
 
@@ -263,9 +270,9 @@ def test_the_sealed_pdf_is_what_is_sent_published_and_archived(
 ):
     found = answered(db_session, world, world.members[:1])
     make_pdfs(db_session, bundles(db_session, 2017))
-    pdf, at = queries.sealed(db_session, found).file_version, {"document_id": found.id}
+    pdf, at = queries.find_sealed_export(db_session, found).file_version, {"document_id": found.id}
     to = [sending.Recipient(one.name, "r@medlem.example", one.id) for one in world.members[:2]]
-    sending.send(db_session, actor=make.office(world), **at, recipients=to)
+    sending.send_document(db_session, actor=make.office(world), **at, recipients=to)
     office.post(f"{REPORT}/publicera", data={"public": "yes"})
     first, second = [one for one in outbox() if "och revisionsberättelse" in one.heading]
     assert first.attachments[0]["sha256"] == pdf.sha256
@@ -285,12 +292,12 @@ def test_the_sealed_pdf_is_what_is_sent_published_and_archived(
 
 def test_rule_f22_verifying_finds_a_signature_of_other_bytes(db_session, world):
     found = make.signed(db_session, world)
-    assert signing.verify(db_session)[0].findings == ()
+    assert signing.verify_signatures(db_session)[0].findings == ()
     found.signatures[0].sha256 = "0" * 64
-    (finding,) = signing.verify(db_session)[0].findings
+    (finding,) = signing.verify_signatures(db_session)[0].findings
     assert finding.sentence == "Årsredovisning 2016 har inte den fil som fastställdes."
     found.signatures[0].sha256, found.signatures[0].name = found.frozen.sha256, "Någon Annan"
-    assert "andra underskrifter" in signing.verify(db_session)[0].findings[0].sentence
+    assert "andra underskrifter" in signing.verify_signatures(db_session)[0].findings[0].sentence
 
 
 def test_equity_leads_to_the_accounts_whose_sum_it_is(office, db_session, world):
@@ -305,13 +312,13 @@ def test_equity_leads_to_the_accounts_whose_sum_it_is(office, db_session, world)
 def test_an_unsigned_report_is_corrected_too(db_session, world, director):
     at = {"document_id": make.adopted(db_session, world).id, "reason": "Fel i not 2"}
     made = writing.begin_correction(db_session, actor=director, **at)
-    assert queries.find(db_session, PaperKind.ANNUAL, 2016) is made
+    assert queries.find_document(db_session, PaperKind.ANNUAL, 2016) is made
     assert notifications.list_awaited(db_session, TODAY) == []
 
 
 def test_verifying_passes_a_report_that_waits_for_its_signatures(db_session, world):
     make.adopted(db_session, world)
-    assert signing.verify(db_session)[0].findings == ()
+    assert signing.verify_signatures(db_session)[0].findings == ()
 
 
 def test_members_who_got_an_audit_that_is_exchanged_have_not_got_the_new_one(
@@ -319,15 +326,19 @@ def test_members_who_got_an_audit_that_is_exchanged_have_not_got_the_new_one(
 ):
     found = make.signed(db_session, world)
     at = {"actor": director, "document_id": found.id}
-    audits.take_audit(db_session, **BY_AUDITOR, **at)
+    audits.register_audit_report(db_session, **BY_AUDITOR, **at)
     to = sending.Recipient("Kommunen", "kommun@klubba.example", world.members[0].id)
-    sending.send(db_session, recipients=[to], **at)
-    assert [one.sent_on for one in queries.discharges(db_session, found.year) if one.sent_on]
+    sending.send_document(db_session, recipients=[to], **at)
+    assert [
+        one.sent_on for one in queries.list_discharge_rows(db_session, found.year) if one.sent_on
+    ]
 
     other = services.Upload("Ny.pdf", make.one_page_pdf("Avstyrker"))
-    audits.take_audit(db_session, **BY_AUDITOR | {"file": other}, replaces_id=found.audit_id, **at)
+    audits.register_audit_report(
+        db_session, **BY_AUDITOR | {"file": other}, replaces_id=found.audit_id, **at
+    )
 
-    assert {one.sent_on for one in queries.discharges(db_session, found.year)} == {None}
+    assert {one.sent_on for one in queries.list_discharge_rows(db_session, found.year)} == {None}
 
 
 def test_the_audit_gets_another_day_and_an_early_answer_is_taken_back(
@@ -335,14 +346,16 @@ def test_the_audit_gets_another_day_and_an_early_answer_is_taken_back(
 ):
     found = make.signed(db_session, world)
     at = {"actor": director, "document_id": found.id, "file": make.AUDIT, "auditor": "Bo Ek"}
-    audits.take_audit(db_session, day=TODAY, **at)
+    audits.register_audit_report(db_session, day=TODAY, **at)
     first, later = found.audit_id, clock.move(days=1).date()
 
-    audits.take_audit(db_session, day=later, **at)
+    audits.register_audit_report(db_session, day=later, **at)
 
     assert (found.audit_id, found.audited_on) == (first, later)
     member = {"actor": director, "document_id": found.id, "member_id": world.members[0].id}
-    sending.note_discharge(db_session, answer=sending.Answer(later, granted=True), **member)
+    sending.record_discharge(
+        db_session, answer=sending.DischargeAnswer(later, granted=True), **member
+    )
     sending.remove_discharge(db_session, **member)
     assert (found.state, found.discharges) == (DocumentState.AUDITED, [])
 
@@ -352,7 +365,9 @@ def test_what_somebody_finished_while_the_worker_looked_is_not_finished_again(
 ):
     found = make.signed(db_session, world)
     final = found.final_id
-    monkeypatch.setattr(queries, "in_state", lambda *_: [found])  # as it was read a moment ago
+    monkeypatch.setattr(
+        queries, "list_documents_in_state", lambda *_: [found]
+    )  # as it was read a moment ago
 
     signing.finish_after_ended_terms(db_session)
 
@@ -374,7 +389,9 @@ def test_a_withdrawn_document_is_published_only_from_a_later_page(office, db_ses
 
 def test_only_the_signer_is_told_of_a_signature_on_paper(db_session, world, outbox):
     document = make.adopted(db_session, world)
-    signer = accounts.person(db_session, queries.awaited(db_session, document)[0].person_id)
+    signer = accounts.person(
+        db_session, queries.list_awaited_signers(db_session, document)[0].person_id
+    )
     before = len(outbox())
 
     make.on_paper(db_session, world, document, slice(1))

@@ -38,14 +38,16 @@ def test_tkr_is_frozen_with_the_document_and_inherited(
     make.book(db_session, world)
     document = make.written(db_session, world)
     office.post(f"{REPORT}/enhet", data={"unit": "tkr"})
-    adopting.freeze(db_session, actor=director, document_id=document.id)
+    adopting.freeze_document(db_session, actor=director, document_id=document.id)
 
-    frozen = [*iter_tables(queries.frozen_paper(document).chapters)]
+    frozen = [*iter_tables(queries.load_frozen_paper(document).chapters)]
     assert printed(frozen, "balance_requirement.total") == ["100", "–"]
     assert {table.columns[0] for table in frozen if table.key != "board"} == {"Belopp i tkr"}
-    assert services.changed_since(db_session, document) is None
+    assert services.find_changes_since_freeze(db_session, document) is None
     assert refusal(writing.choose_unit, document, in_thousands=False) == "frozen"
-    assert writing.begin(db_session, actor=director, kind=PaperKind.ANNUAL, year=2017).in_thousands
+    assert writing.create_document(
+        db_session, actor=director, kind=PaperKind.ANNUAL, year=2017
+    ).in_thousands
 
 
 def use_book(session, actor, content, ends_on, places=None):

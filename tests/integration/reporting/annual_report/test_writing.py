@@ -105,7 +105,7 @@ def test_last_years_text_is_the_start_and_is_marked_until_touched(office, db_ses
     )
     assert "Texten från 2015 följer med" in office.get(REPORT).words
     office.post(REPORT)
-    found = queries.find(db_session, PaperKind.ANNUAL, 2016)
+    found = queries.find_document(db_session, PaperKind.ANNUAL, 2016)
     page = office.get(REPORT).words
     assert page.count("Från 2015") == 9
     assert "Tomma bilagor kommer inte med: Indikatorrapport, Socialt bokslut och Styrkort." in page
@@ -121,7 +121,7 @@ def test_last_years_text_is_the_start_and_is_marked_until_touched(office, db_ses
 
 
 def test_rule_add_nothing_is_frozen_without_books(db_session, world, refusal):
-    assert refusal(adopting.freeze, make.written(db_session, world)) == "flawed"
+    assert refusal(adopting.freeze_document, make.written(db_session, world)) == "flawed"
 
 
 def test_rule_last_a_failed_check_is_explained_in_a_note_that_is_printed(
@@ -141,7 +141,7 @@ def test_rule_last_a_failed_check_is_explained_in_a_note_that_is_printed(
     older = office.post(f"{found.path}/avvikelser", data=page.form() | {"text": "Annat."})
     assert "”Förklaring” har ändrats till ”En faktura" in older.words
     assert "En faktura för 2017 kom sent." in printed(office.get(f"{found.path}/dokument.docx"))
-    assert refusal(writing.explain, found, key="annan", text="Nej") == "check_gone"
+    assert refusal(writing.explain_check, found, key="annan", text="Nej") == "check_gone"
 
 
 def test_rule_gdpr_a_personnummer_is_not_frozen_without_a_reason(office, db_session, world):
@@ -178,27 +178,27 @@ def test_what_is_frozen_stands_until_it_is_reopened(office, browser_of, db_sessi
     assert "blir ett utkast" in office.get(f"{REPORT}/las-upp").words
     office.post(f"{REPORT}/las-upp")
     assert "Resultatet blev 50 000 kr." in office.get(f"{REPORT}/text").words
-    assert refusal(writing.discard, found) == "has_case"
-    assert refusal(adopting.reopen, found) == "not_proposed"
+    assert refusal(writing.discard_draft, found) == "has_case"
+    assert refusal(adopting.reopen_document, found) == "not_proposed"
     assert found.state is DocumentState.DRAFTING
 
 
 def test_two_people_at_the_same_moment_begin_one_document(db_session, director, monkeypatch):
     which = {"actor": director, "kind": PaperKind.ANNUAL, "year": 2016}
-    first = writing.begin(db_session, **which)
+    first = writing.create_document(db_session, **which)
     seen = iter([None, first])  # the second one looked before the first had saved
-    monkeypatch.setattr(queries, "find", lambda *_: next(seen))
+    monkeypatch.setattr(queries, "find_document", lambda *_: next(seen))
 
-    assert writing.begin(db_session, **which) is first
+    assert writing.create_document(db_session, **which) is first
     assert len(audit_log.list_entries(db_session, first)) == 1
 
 
 def test_the_members_get_no_plan_that_is_unfinished_or_adopted(db_session, director):
-    found = writing.begin(db_session, actor=director, kind=PaperKind.PLAN, year=2017)
-    assert services.plan_for_members(db_session, 2017) is None
+    found = writing.create_document(db_session, actor=director, kind=PaperKind.PLAN, year=2017)
+    assert services.find_plan_for_consultation(db_session, 2017) is None
     found.state = DocumentState.ADOPTED
     with db_session.no_autoflush:
-        assert services.plan_for_members(db_session, 2017) is None
+        assert services.find_plan_for_consultation(db_session, 2017) is None
 
 
 def test_a_text_written_after_the_page_was_opened_is_not_locked(office, db_session, world):

@@ -45,7 +45,10 @@ SCB = "region;månad;Summa helårsekvivalenter;Folkmängd\nBoden;2015M06;2100;15
 
 def add(send, session, text, measure, target=""):
     send(f"{YEAR}/nytt", text=text, measure=measure, target=target)
-    return f"{YEAR}/{next(one.id for one in queries.plan(session, 2016).goals if one.text == text)}"
+    return (
+        f"{YEAR}/"
+        f"{next(one.id for one in queries.find_goal_year(session, 2016).goals if one.text == text)}"
+    )
 
 
 def in_word(answer):
@@ -80,7 +83,7 @@ def test_rule_goal_a_year_goes_from_its_goals_to_the_public_page(
     assert "Kön var lång." in in_word(client.get(f"{YEAR}/styrkort.docx"))
     assert client.get(f"{YEAR}/socialt-bokslut.xlsx").data.startswith(b"PK")
     assert (
-        queries.goals_table(db_session, 2016, results=False)
+        queries.build_goals_table(db_session, 2016, results=False)
         .rows[1]
         .cells[1]
         .text.startswith("Minst")
@@ -97,7 +100,7 @@ def test_rule_goal_a_year_goes_from_its_goals_to_the_public_page(
     assert "redan upplåst" in send(f"{YEAR}/oppna", reason="Igen").words
     assert anybody.get(public).status_code == 404
     send(f"{YEAR}/gor-slutligt")
-    assert queries.final_year(db_session, 2016)
+    assert queries.find_final_year(db_session, 2016)
     assert anybody.get(public).status_code == 404, "a new edition is chosen anew"
 
 
@@ -120,11 +123,16 @@ def test_a_goal_gets_the_figure_and_the_words_of_the_years_reworded_question(
     closed_survey(db_session, director, 2016, words="Hjälper det?", Stora=(13, 16, 0, 0))
     riket = {"1.ongoing": FigureEntry("1.ongoing", 75)}
     seen = fingerprint({}, riket)
-    indicators.enter(
-        db_session, actor=director, year=2016, source=Source.NATIONAL, given=riket, seen=seen
+    indicators.save_figures(
+        db_session,
+        actor=director,
+        year=2016,
+        source=Source.NATIONAL,
+        new_entries=riket,
+        seen_fingerprint=seen,
     )
 
-    (goal,) = queries.areas(db_session, 2016)[0].goals
+    (goal,) = queries.load_areas(db_session, 2016)[0].goals
 
     assert (goal.result, goal.indicator) == (
         "13 av 16 svarande (81\u00a0%)",
@@ -142,7 +150,7 @@ def test_the_prose_holds_fields_and_a_typed_per_cent_is_pointed_out(client, send
     assert "År 2016 hade 77 av 104 deltagare (74 %) en plan" in page.words
     assert "Inledningen: Skrivet för hand: 77 %" in page.words
 
-    area = f"{YEAR}/omraden/{queries.plan(db_session, 2016).areas[0].id}"
+    area = f"{YEAR}/omraden/{queries.find_goal_year(db_session, 2016).areas[0].id}"
     send(area, text="Vi nådde {{deltagare}}.")
     assert "inget värde för {{deltagare}}" in client.post(f"{YEAR}/gor-slutligt").words
     send(area, text="{{mal}}")
@@ -168,14 +176,14 @@ def test_next_year_starts_with_the_goals_but_not_their_results(client, send, db_
     assert "Fyra möten" in client.get("/mal", follow_redirects=True).words
     assert "2017 är inte slut" in client.get("/mal/2017/gor-slutligt").words
     assert "Välj vad året" in client.post("/mal/2018/borja").words
-    assert queries.chapters(db_session, 2018, GoalDocument.ACCOUNTS) == []
+    assert queries.list_public_chapters(db_session, 2018, GoalDocument.ACCOUNTS) == []
 
 
 def test_goals_areas_and_measures_are_changed_moved_and_removed(client, send, db_session):
     first = add(send, db_session, "Första", "number", "4")
     second = add(send, db_session, "Andra", "yes")
     send(f"{first}/resultat", result="5")
-    plan = queries.plan(db_session, 2016)
+    plan = queries.find_goal_year(db_session, 2016)
     area, last = (f"{YEAR}/omraden/{one.id}" for one in (plan.areas[0], plan.areas[-1]))
     opened = client.get(first).form()
 
@@ -402,6 +410,6 @@ def test_scbs_file_counts_once_it_is_saved_and_can_be_taken_back(client, send, d
 
 def test_a_file_that_was_left_unsaved_goes_when_the_next_is_read(db_session, director):
     for name in ("första.csv", "andra.csv"):
-        equivalents.read(db_session, actor=director, name=name, content=SCB.encode())
+        equivalents.import_file(db_session, actor=director, name=name, content=SCB.encode())
 
-    assert [one.name for one in queries.unsaved_files(db_session)] == ["andra.csv"]
+    assert [one.name for one in queries.list_unsaved_files(db_session)] == ["andra.csv"]

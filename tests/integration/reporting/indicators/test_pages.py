@@ -71,7 +71,7 @@ def test_a_paste_is_saved_only_as_it_was_shown(db_session, client, office):
     assert "Gruppen ”Allmänheten” finns inte" in shown.words
     changed = shown.form() | {"do": "save", "text": RIKET.replace("61", "62")}
     assert "62 % Ny" in client.post(path, data=changed).words
-    assert queries.entries(db_session, 2016, Source.NATIONAL) == {}
+    assert queries.load_entries(db_session, 2016, Source.NATIONAL) == {}
 
     for told in ("En rad är sparad", "Inget är ändrat"):
         saved = client.post(path, data=shown.form() | {"do": "save"}, follow_redirects=True)
@@ -98,16 +98,28 @@ def test_typed_counts_are_corrected_and_taken_away_but_not_over_anothers(
     assert "har ändrats till ”24 av 48”" in refused.words
     assert (refused.value("all-0"), refused.value("all-1")) == ("", "1 av 25")
     with pytest.raises(DomainError, match=r"indicators\.changed"):
-        services.enter(
-            db_session, actor=None, year=2016, source=Source.OWN, given={"11": None}, seen="older"
+        services.save_figures(
+            db_session,
+            actor=None,
+            year=2016,
+            source=Source.OWN,
+            new_entries={"11": None},
+            seen_fingerprint="older",
         )
     assert "Frågan har 25 svar, men gruppen har bara 24" in client.get(YEAR).words
     assert "30 % 28 av 92" in client.get(f"{YEAR}/del/11").words
     send(client, path, **{"all-1": ""})
-    assert set(queries.entries(db_session, 2016, Source.OWN)) == {"svar.ongoing", "11"}
+    assert set(queries.load_entries(db_session, 2016, Source.OWN)) == {"svar.ongoing", "11"}
     with pytest.raises(DomainError, match=r"indicators\.impossible"):
         given = {"99": FigureEntry("99", 1, 2)}
-        services.enter(db_session, actor=office, year=2016, source=Source.OWN, given=given, seen="")
+        services.save_figures(
+            db_session,
+            actor=office,
+            year=2016,
+            source=Source.OWN,
+            new_entries=given,
+            seen_fingerprint="",
+        )
 
 
 def test_a_comment_stands_in_the_report_and_two_writers_are_told(db_session, client, office):
@@ -126,7 +138,7 @@ def test_a_comment_stands_in_the_report_and_two_writers_are_told(db_session, cli
 
 def test_nothing_is_public_until_it_is_chosen(db_session, client, new_client, office):
     closed_survey(db_session, office, 2017, Stora=(15, 20, 0, 0))
-    services.comment(db_session, actor=office, year=2017, key="1", text="Bra år.", version=0)
+    services.save_comment(db_session, actor=office, year=2017, key="1", text="Bra år.", version=0)
     found = create_initiative(db_session, office)
     everybody, path = new_client(), "/indikatorer/2017/publicera"
     assert "Inga resultat är publicerade" in everybody.get("/resultat").words
@@ -141,7 +153,7 @@ def test_nothing_is_public_until_it_is_chosen(db_session, client, new_client, of
     assert everybody.get(f"/resultat/2017/{COMMENTS}").status_code == 404
     assert "En till ingår inte" in client.get(path).words
 
-    send(client, path, keys=list(services.offers(db_session, 2017)))
+    send(client, path, keys=list(services.map_offers(db_session, 2017)))
     shown = everybody.get(f"/resultat/2017/{DETAILS}").words
     assert ("21 av 32" in shown, "Bra år" in shown) == (True, False)
     assert "Bra år" in everybody.get(f"/resultat/2017/{COMMENTS}").words
@@ -197,9 +209,13 @@ def test_a_reworded_question_says_why_it_is_not_compared(db_session, client, off
 
 def test_a_comment_that_is_saved_as_it_was_is_not_logged_again(db_session, office):
     for version in (0, 2):
-        services.comment(db_session, actor=office, year=2016, key="1", text="Bra.", version=version)
+        services.save_comment(
+            db_session, actor=office, year=2016, key="1", text="Bra.", version=version
+        )
 
-    assert len(audit_log.list_entries(db_session, queries.year_row(db_session, 2016))) == 1
+    assert (
+        len(audit_log.list_entries(db_session, queries.find_indicator_year(db_session, 2016))) == 1
+    )
 
 
 def test_a_choice_that_is_saved_as_it_was_is_not_logged_again(db_session, office):
@@ -207,7 +223,9 @@ def test_a_choice_that_is_saved_as_it_was_is_not_logged_again(db_session, office
     for _ in range(2):
         services.choose_public(db_session, actor=office, year=2017, keys=keys)
 
-    assert len(audit_log.list_entries(db_session, queries.year_row(db_session, 2017))) == 1
+    assert (
+        len(audit_log.list_entries(db_session, queries.find_indicator_year(db_session, 2017))) == 1
+    )
 
 
 def test_rule_anon_last_years_survey_is_public_only_while_it_is_locked(
@@ -219,8 +237,10 @@ def test_rule_anon_last_years_survey_is_public_only_while_it_is_locked(
     everybody, page = new_client(), f"/resultat/2017/{DETAILS}"
     assert "6 av 11" in everybody.get(page).words
 
-    last_years = survey_queries.every(db_session)[-1]
-    surveys.advance(db_session, actor=office, survey=last_years, event=SurveyEvent.WITHDRAW)
+    last_years = survey_queries.list_surveys(db_session)[-1]
+    surveys.transition_survey(
+        db_session, actor=office, survey=last_years, event=SurveyEvent.WITHDRAW
+    )
 
     assert "6 av 11" not in everybody.get(page).words
 
@@ -229,8 +249,8 @@ def test_an_older_page_does_not_publish_again_what_has_been_taken_back(db_sessio
     path = "/indikatorer/2017/publicera"
     closed_survey(db_session, office, 2017, Stora=(15, 20, 0, 0))
     send(client, path, keys=[OVERVIEW])
-    older, (survey,) = client.get(path).form(), survey_queries.every(db_session)
-    surveys.advance(db_session, actor=office, survey=survey, event=SurveyEvent.WITHDRAW)
+    older, (survey,) = client.get(path).form(), survey_queries.list_surveys(db_session)
+    surveys.transition_survey(db_session, actor=office, survey=survey, event=SurveyEvent.WITHDRAW)
 
     refused = client.post(path, data=older)
 
@@ -240,7 +260,9 @@ def test_an_older_page_does_not_publish_again_what_has_been_taken_back(db_sessio
 
 
 def test_a_comment_whose_results_are_gone_is_passed_over(db_session, client, office):
-    services.comment(db_session, actor=office, year=2016, key="1", text="Hela 80 %.", version=0)
+    services.save_comment(
+        db_session, actor=office, year=2016, key="1", text="Hela 80 %.", version=0
+    )
 
     assert client.get(YEAR).status_code == 200
 
@@ -267,6 +289,6 @@ def test_what_was_withdrawn_meanwhile_needs_a_newer_page(db_session, client, off
 
     refused = client.post(path, data=older | {"keys": keys})
 
-    assert queries.chosen(db_session) == {}
+    assert queries.map_public_keys_by_year(db_session) == {}
     client.post(path, data=refused.form())
-    assert queries.chosen(db_session) == {2017: keys}
+    assert queries.map_public_keys_by_year(db_session) == {2017: keys}

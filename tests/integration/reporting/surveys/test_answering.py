@@ -77,7 +77,11 @@ def test_rule_anon_nothing_is_shown_until_it_closes_and_it_never_opens_again(
     answer(new_client(), link)
 
     assert [client.get(one).words for one in pages] == before
-    assert queries.counted(db_session, 2017) == queries.counted_years(db_session) == []
+    assert (
+        queries.load_counted_surveys(db_session, 2017)
+        == queries.list_counted_years(db_session)
+        == []
+    )
     assert surveys.closed(db_session, director, link).answers(FIRST) == [0, 0, 0, 0, 0, 1]
     assert link.marks == ""
     client.post(f"{survey}/steg/oppna")
@@ -123,19 +127,21 @@ def test_a_link_says_when_it_takes_no_answers(
     clock.stop("2017-02-16T00:01")
     assert "kom inte med" in answer(phone, link, page).words
     assert "är stängd" in phone.get(f"/svara/{link.code}").words
-    assert [one.id for one in queries.overdue(db_session)] == [link.survey_id]
+    assert [one.id for one in queries.list_overdue_surveys(db_session)] == [link.survey_id]
 
     link.survey.last_day = None
     db_session.flush()
     surveys.closed(db_session, director, link)
     assert answer(phone, link, page).status_code == 409
-    assert queries.counted(db_session, 2017)[0].links[0].sheets() == 0
+    assert queries.load_counted_surveys(db_session, 2017)[0].links[0].sheets() == 0
 
 
 def test_a_link_that_is_added_to_an_open_survey_counts_by_itself(
     db_session, director, link, new_client
 ):
-    staff = services.invite(db_session, actor=director, survey=link.survey, group="staff")
+    staff = services.create_invitation(
+        db_session, actor=director, survey=link.survey, group="staff"
+    )
     phone = new_client()
 
     assert "kvinna" not in phone.get(f"/svara/{staff.code}").words
@@ -174,14 +180,14 @@ def test_a_trial_is_thrown_away_and_its_forms_count_nowhere(
     db_session, client, director, link, new_client
 ):
     phone, home = new_client(), surveys.survey_page(link)
-    wrong = services.invite(
+    wrong = services.create_invitation(
         db_session, actor=director, survey=link.survey, group="ongoing", name="Fel"
     )
     answer(phone, wrong)
     page = phone.get(f"/svara/{wrong.code}")
 
     client.post(f"{surveys.page_of(wrong)}/ta-bort")
-    right = services.invite(
+    right = services.create_invitation(
         db_session, actor=director, survey=link.survey, group="ongoing", name="Rätt"
     )
     assert answer(phone, wrong, page).heading == "Vi hittar inte enkäten"
@@ -190,7 +196,7 @@ def test_a_trial_is_thrown_away_and_its_forms_count_nowhere(
 
     assert "alla svar" in client.get(f"{home}/ta-bort").words
     client.post(f"{home}/ta-bort")
-    assert queries.counted_years(db_session) == []
+    assert queries.list_counted_years(db_session) == []
 
 
 @pytest.mark.both_databases

@@ -42,7 +42,7 @@ def test_the_national_survey_starts_with_links_and_next_years_from_it(db_session
     assert "ingen enkät ännu" in client.get("/enkater").words
 
     page = send(client, "/enkater/ny")
-    (first,) = queries.every(db_session)
+    (first,) = queries.list_surveys(db_session)
     assert first.questions == [*catalogue.QUESTIONS, *catalogue.SUGGESTED]
     assert links(first)[:3] == [
         ("ongoing", "Vägen vidare"),
@@ -55,7 +55,7 @@ def test_the_national_survey_starts_with_links_and_next_years_from_it(db_session
     send(client, f"{page.request.path}/grupp/referrers/fraga/ny", text="Fick du svar?")
     send(client, f"{page.request.path}/uppgifter", intro="Hej!", last_day="1 mars 2017")
     send(client, "/enkater/ny", start=first.id, year="2018", title="Nästa")
-    second = queries.every(db_session)[0]
+    second = queries.list_surveys(db_session)[0]
     assert (second.questions, second.intro, second.last_day) == (first.questions, "Hej!", None)
     assert (links(second)[0], links(second)[-1]) == (("ongoing", "Nya steg"), ("referrers", ""))
     assert not {one.code for one in first.invitations} & {one.code for one in second.invitations}
@@ -71,7 +71,7 @@ def test_the_national_survey_starts_with_links_and_next_years_from_it(db_session
 
 def test_an_own_survey_gets_groups_and_questions_and_is_opened(db_session, client, director):
     page = send(client, "/enkater/ny", start="empty", title="Frukostmöten")
-    home, (survey,) = page.request.path, queries.every(db_session)
+    home, (survey,) = page.request.path, queries.list_surveys(db_session)
     assert "behöver minst en länk" in page.words
     assert client.post(f"{home}/steg/oppna").status_code == 422
     assert "finns redan en grupp" in send(client, f"{home}/grupp/ny/andra", name="personal").words
@@ -137,7 +137,7 @@ def test_links_groups_and_the_draft_itself_can_be_removed(db_session, client, di
     send(client, f"{home}/grupp/staff/andra", name="Medarbetare", asks_gender="y")
     assert survey.groups["staff"].asks_gender
     with pytest.raises(DomainError, match="group_unasked"):
-        services.invite(db_session, actor=director, survey=survey, group="staff")
+        services.create_invitation(db_session, actor=director, survey=survey, group="staff")
 
     send(client, f"{home}/ta-bort")
     assert client.get(home).status_code == 404
@@ -223,10 +223,14 @@ def test_an_owner_reaches_the_links_of_their_own_initiative_only(
     for browser, who in ((owner, user), (other, Role.APPLICANT), (board, Role.REGULAR)):
         sign_in(browser, who)
     link = surveys.drafted(db_session, director, initiative_id=initiative.id)
-    staff = services.invite(db_session, actor=director, survey=link.survey, group="staff")
+    staff = services.create_invitation(
+        db_session, actor=director, survey=link.survey, group="staff"
+    )
     assert owner.get(page_of(link)).status_code == 404
 
-    services.advance(db_session, actor=director, survey=link.survey, event=SurveyEvent.OPEN)
+    services.transition_survey(
+        db_session, actor=director, survey=link.survey, event=SurveyEvent.OPEN
+    )
 
     assert page_of(link) in owner.get("/oversikt").text
     assert page_of(link) in owner.get(f"/insatser/{initiative.id}").text

@@ -67,7 +67,7 @@ def test_a_bundle_is_saved_once_corrected_and_removed(db_session, client, direct
     assert "minst 10 åt gången" in client.post(first, data={"do": "remove"}).words
     db_session.add(Setting(name="smallest_answers", value=2, changed_at=clock.now()))
     client.post(first, data={"do": "remove"})
-    found = queries.counted(db_session, 2017)[0].links[0]
+    found = queries.load_counted_surveys(db_session, 2017)[0].links[0]
     assert (found.sheets(), found.answers(YES_OR_NO, Gender.MEN)) == (6, [0, 2])
     assert client.post(first, data={"do": "remove"}).status_code == 404
 
@@ -132,7 +132,7 @@ def test_rule_small_a_few_late_forms_are_not_the_difference_between_two_results(
     for miscounted in ({"women-1.ongoing-5": "8"}, {"women-sheets-0": "11"}):
         assert send(client, first, miscounted).status_code == 303
 
-    found = queries.counted(db_session, 2017)[0].links[0]
+    found = queries.load_counted_surveys(db_session, 2017)[0].links[0]
     assert (found.sheets(), found.answers(FIRST)) == (11, [0, 0, 0, 0, 0, 8])
 
 
@@ -141,7 +141,7 @@ def test_bundles_are_typed_between_opening_and_publishing(db_session, client, di
     new, survey = f"{page_of(link)}/bunt/ny", surveys.survey_page(link)
     assert "Öppna enkäten först" in send(client, new, TYPED).words
     for event in (SurveyEvent.OPEN, SurveyEvent.CLOSE, SurveyEvent.PUBLISH):
-        services.advance(db_session, actor=director, survey=link.survey, event=event)
+        services.transition_survey(db_session, actor=director, survey=link.survey, event=event)
 
     assert "är publicerad" in send(client, new, TYPED).words
     client.post(f"{survey}/steg/ta-tillbaka")

@@ -30,7 +30,7 @@ def test_every_krona_of_the_books_is_on_one_row_of_each_part_for_scb(db_session,
     assert "Årets bokföring är inte inläst" in client.get(SCB).words
     keep_books(db_session, office, today())
     outcome = books.find_outcome(db_session, 2016)
-    values = queries.export(db_session, "scb", 2016).values
+    values = queries.build_export(db_session, "scb", 2016).values
 
     def ore(keys):
         return sum(values[key].fact.value for key in keys.split())
@@ -43,7 +43,7 @@ def test_every_krona_of_the_books_is_on_one_row_of_each_part_for_scb(db_session,
     assert ore("personnel efforts rent other_costs") == ore("cost") > 0
     assert ore("state region municipalities unparted other_income") == ore("income")
     assert values["assets"].figure == round(outcome.assets / 100_000)
-    projects = [one.heading for one in queries.export(db_session, "finsam", 2016).parts[2:]]
+    projects = [one.heading for one in queries.build_export(db_session, "finsam", 2016).parts[2:]]
     assert projects == sorted({post.activity.name for post in outcome.posts if post.activity}) != []
     assert "Bokföringen går bara till och med 2017-07-31" in client.get(FINSAM).words
 
@@ -52,7 +52,7 @@ def test_an_initiative_is_told_by_its_application_and_its_reports(db_session, cl
     found = create_initiative(db_session, office)
     send_report(db_session, office, found)
 
-    values = queries.export(db_session, "finsam", 2017).values
+    values = queries.build_export(db_session, "finsam", 2017).values
     told = [values[f"{key}-{found.id}"].figure for key in ("women", "men", "participants", "esf")]
     assert told == [18, 13, 31, "Ja"]
     assert "Inte godkänt ännu" in values[f"women-{found.id}"].note
@@ -94,7 +94,7 @@ def test_the_office_changes_order_and_unit_for_all_years(db_session, client, off
     for act in ("up:balance", "up:balance", "down:fixed_assets", "unit:kr", "unit:kr"):
         post(client, f"{SCB}/ordning", do=act)
 
-    first = queries.export(db_session, "scb", 2017).parts[0]
+    first = queries.build_export(db_session, "scb", 2017).parts[0]
     assert (first.heading, first.values[0].key) == ("Balansräkning", "customers")
     assert "1 234 500 kr" in client.get(SCB).words
     assert "Ordningen har ändrats" in post(client, f"{SCB}/ordning", order="cash,income").text

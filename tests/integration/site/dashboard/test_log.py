@@ -46,8 +46,8 @@ def test_the_log_of_a_year_says_what_was_changed(client, db_session, sign_in, cl
 def test_the_log_names_the_document_and_the_file(db_session, clock):
     world = create_world(db_session)
     actor = cycle.office(world)
-    draft = writing.begin(db_session, actor=actor, kind=PaperKind.INTERIM, year=2016)
-    writing.discard(db_session, actor=actor, document_id=draft.id)
+    draft = writing.create_document(db_session, actor=actor, kind=PaperKind.INTERIM, year=2016)
+    writing.discard_draft(db_session, actor=actor, document_id=draft.id)
     year_documents.book(db_session, world)
     year_documents.written(db_session, world)
 

@@ -132,7 +132,7 @@ def test_frozen_documents_leave_the_web_at_a_mark_and_return_only_with_a_reason(
 ):
     initiative = reports.create_initiative(db_session, director, NAME, year=2016)
     reports.send_report(db_session, director, initiative, accept=True)
-    plan = goals.begin(db_session, actor=director, year=2016, start="bokslut")
+    plan = goals.start_goal_year(db_session, actor=director, year=2016, start="bokslut")
     submit(office, "/mal/2016/nytt", text="Planen är antagen", measure="yes", target="")
     db_session.expire_all()
     submit(office, f"/mal/2016/{plan.goals[0].id}/resultat", result="Ja")
@@ -220,7 +220,7 @@ def test_a_personnummer_is_refused_in_the_public_texts_of_calls_and_surveys(db_s
     acts = {
         "text": partial(calls.create_call, facts=replace(facts, text=text)),
         "criteria": partial(calls.create_call, facts=replace(facts, criteria=text)),
-        "intro": partial(surveys.describe, survey=survey, intro=text, **details),
+        "intro": partial(surveys.update_details, survey=survey, intro=text, **details),
         "help": partial(designing.save_question, survey=survey, question=question, version=0),
     }
 
@@ -255,8 +255,8 @@ def test_surveys_and_calls_stop_naming_an_initiative_at_the_mark(
     calls.publish_call(db_session, actor=director, call_id=call.id)
     survey = drafted(db_session, director).survey
     details = {"version": survey.version_id, "year": 2017, "title": NAME, "last_day": None}
-    surveys.describe(db_session, actor=director, survey=survey, intro=text, **details)
-    link = surveys.invite(
+    surveys.update_details(db_session, actor=director, survey=survey, intro=text, **details)
+    link = surveys.create_invitation(
         db_session, actor=director, survey=survey, group="ongoing", initiative_id=initiative.id
     )
     link.name, survey.state = "Stegen, grupp 1", SurveyState.OPEN

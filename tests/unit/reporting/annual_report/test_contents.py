@@ -27,7 +27,7 @@ from app.funding.figures.domain.exhibits import (
 from app.reporting.annual_report.domain import PaperKind, check_interim_period, initiatives, notes
 from app.reporting.annual_report.domain.board import Term, build_board_table
 from app.reporting.annual_report.domain.initiatives import AcceptedReport, InitiativeFacts
-from app.reporting.annual_report.domain.outline import AnnexKind, Draft, Written
+from app.reporting.annual_report.domain.outline import AnnexKind, Draft, DraftSection
 from app.reporting.goals.domain.chapters import without_repeats
 
 
@@ -52,7 +52,7 @@ FACTS = InitiativeFacts(
 )
 
 
-def draft(*sections: Written, costs=(), **fields) -> Draft:
+def draft(*sections: DraftSection, costs=(), **fields) -> Draft:
     exhibits = {"income_statement": (), "balance_sheet": (), "notes": NOTES, "costs": costs}
     computed = Statements(PaperKind.ANNUAL, 2024, exhibits)
     return replace(Draft(sections, computed, GOALS, {}, {}), **fields)
@@ -81,10 +81,10 @@ def test_a_typed_table_of_numbers_is_pointed_out_without_any_unit(text, is_typed
 
 
 def test_own_notes_follow_the_computed_ones_and_continue_their_numbers():
-    early = Written(1, "", "Not 1: Leasing", 1, "En bil.")
+    early = DraftSection(1, "", "Not 1: Leasing", 1, "En bil.")
     text = "Inledning.\n# Not 9. Inventarier\nDatorer.\n# Avsättningar\n**not 1 Arvoden**\nInga."
 
-    (chapter,) = draft(early, Written(2, "notes", "Noter", 1, text)).chapters
+    (chapter,) = draft(early, DraftSection(2, "notes", "Noter", 1, text)).chapters
 
     assert chapter.parts == (
         *NOTES,
@@ -95,15 +95,15 @@ def test_own_notes_follow_the_computed_ones_and_continue_their_numbers():
 
 
 def test_a_note_inside_another_section_stops_the_locking():
-    document = draft(Written(1, "principles", "Principer", 1, "# Not 1 Principer\nText."))
+    document = draft(DraftSection(1, "principles", "Principer", 1, "# Not 1 Principer\nText."))
     assert [(flaw.section_id, flaw.stops) for flaw in document.flaws] == [(1, True)]
 
 
 def test_annexes_come_in_the_chosen_order_and_empty_or_unchosen_ones_get_no_number():
     document = draft(
-        Written(1, "annex-1", "Bilder", 1),
-        Written(2, "annex-2", "Bortvald", 1, "{{fel}}"),
-        Written(3, "annex-3", "Tom", 1),
+        DraftSection(1, "annex-1", "Bilder", 1),
+        DraftSection(2, "annex-2", "Bortvald", 1, "{{fel}}"),
+        DraftSection(3, "annex-3", "Tom", 1),
         annexes={AnnexKind.SOCIAL: (Chapter("Socialt bokslut", ("Text",)),)},
         annex_order=["annex-3", "annex-1", "social"],
         pictures={1: [PICTURE]},
@@ -118,7 +118,9 @@ def test_the_goals_are_printed_once(has_scorecard):
     social = [Chapter("Ekonomi", ("Text", table("Ekonomi", "Ekonomi", 9))), Chapter("Rubrik")]
     annexes = {"social": tuple(without_repeats(social, has_initiatives=True))}
     annexes |= {"scorecard": (Chapter("Styrkort", (GOALS,)),)} if has_scorecard else {}
-    document = draft(Written(1, "economy", "Ekonomi", 1), annexes=annexes, annex_order=[*annexes])
+    document = draft(
+        DraftSection(1, "economy", "Ekonomi", 1), annexes=annexes, annex_order=[*annexes]
+    )
     assert document.tables == (GOALS,)
     assert annexes["social"] == (Chapter("Ekonomi", ("Text",)), Chapter("Rubrik"))
 
@@ -131,7 +133,7 @@ def test_a_table_that_says_only_dolt_is_left_out():
 
 def test_rule_o3_a_secret_initiative_has_no_page_and_no_name_but_keeps_its_numbers():
     costs = (Chart(table("costs", "Kostnad", 70, label="Bron"), (0,), ""), "Bron, Bronäs.", PICTURE)
-    section = Written(1, "economy", "Ekonomi", 1, "Om Bron.")
+    section = DraftSection(1, "economy", "Ekonomi", 1, "Om Bron.")
     document = draft(section, costs=costs, goals=None, secret_names=["Bron"])
 
     assert initiatives.build_pages([replace(FACTS, is_secret=True)], [], {}, {}) == []
@@ -197,7 +199,10 @@ def test_rule_gdpr_owners_words_tables_and_pictures_words_are_screened():
         annexes={"initiatives": (own_page, Chapter("Mål", (worded, Caption(number))))},
         pictures={None: [replace(PICTURE, caption=number)]},
     )
-    places = [finding.where.removeprefix("avsnittet ") for finding in document.finds("")]
+    places = [
+        finding.where.removeprefix("avsnittet ")
+        for finding in document.scan_for_personal_numbers("")
+    ]
     assert places == ["Omslag", "Bron", "Mål", "Mål"]
     assert "9" not in iter_words(GOALS)
 

@@ -25,10 +25,10 @@ from app.reporting.annual_report.domain import (
     DocumentState,
     PaperKind,
     Signatory,
-    journey,
     outline,
+    progress,
 )
-from app.reporting.annual_report.domain.outline import AnnexKind, Draft, Written
+from app.reporting.annual_report.domain.outline import AnnexKind, Draft, DraftSection
 
 FIELDS = {
     "resultat": ProseField("resultat", "Årets resultat", "423 486 kr"),
@@ -40,9 +40,16 @@ TABLE = Table("t", "Resultat", ("", "2024"), (Row("r", "Rad", (Cell("1", 100, Un
 
 def test_rule_f22_those_who_decided_and_still_sit_are_awaited():
     left, stays, new = (Signatory(n, f"Namn {n}", "ledamot") for n in range(3))
-    assert domain.awaited([left, stays], [stays, new], answered=[], signed=0) == [stays]
-    assert domain.awaited([left, stays], [stays, new], answered=[1], signed=1) == []
-    assert domain.awaited([left], [new], answered=[], signed=0) == [new]
+    assert domain.list_awaited_signers(
+        [left, stays], [stays, new], answered_ids=[], signature_count=0
+    ) == [stays]
+    assert (
+        domain.list_awaited_signers(
+            [left, stays], [stays, new], answered_ids=[1], signature_count=1
+        )
+        == []
+    )
+    assert domain.list_awaited_signers([left], [new], answered_ids=[], signature_count=0) == [new]
 
 
 def test_fields_are_filled_however_they_are_typed():
@@ -69,7 +76,7 @@ def test_days_and_counts_are_no_typed_figures_and_many_are_cut_short():
     )
 
 
-def draft(*sections: Written, **computed) -> Draft:
+def draft(*sections: DraftSection, **computed) -> Draft:
     exhibits = dict.fromkeys(("income_statement", "balance_sheet", "notes"), (TABLE,))
     made = Statements(PaperKind.ANNUAL, 2024, **{"exhibits": exhibits, "fields": FIELDS} | computed)
     return Draft(sections, made, None, {}, {})
@@ -77,10 +84,10 @@ def draft(*sections: Written, **computed) -> Draft:
 
 def test_a_heading_over_nothing_is_left_out():
     made = draft(
-        Written(1, "foreword", "Förord", 1),
-        Written(2, "administration", "Berättelse", 1),
-        Written(3, "balance", "Tom", 2),
-        Written(4, "", "Egen", 2, "{{resultat}}"),
+        DraftSection(1, "foreword", "Förord", 1),
+        DraftSection(2, "administration", "Berättelse", 1),
+        DraftSection(3, "balance", "Tom", 2),
+        DraftSection(4, "", "Egen", 2, "{{resultat}}"),
     )
     assert made.chapters == (Chapter("Berättelse"), Chapter("Egen", ("423 486 kr",), 2))
     assert made.numbers == {2: "1", 4: "1.1"}
@@ -88,13 +95,13 @@ def test_a_heading_over_nothing_is_left_out():
 
 
 def test_rule_add_a_failed_check_stops_until_it_is_explained_after_the_notes():
-    sections = Written(1, "notes", "Noter", 1), Written(2, "", "Sist", 1, "Text")
+    sections = DraftSection(1, "notes", "Noter", 1), DraftSection(2, "", "Sist", 1, "Text")
     made = draft(*sections, faults=(FailedCheck("k", "ADD", "Summan är 2 och 3.", stops=True),))
     assert [(one.text, one.stops) for one in made.flaws] == [("Summan är 2 och 3.", True)]
     explained = replace(made, explanations={"k": "Det är 1 kr.", "gone": "Gammal."})
     assert explained.flaws == []
     assert explained.chapters[1] == Chapter(
-        outline.EXPLAINED, ("Summan är 2 och 3. Det är 1 kr.",), 2
+        outline.EXPLANATIONS_HEADING, ("Summan är 2 och 3. Det är 1 kr.",), 2
     )
     assert replace(made, explanations={"k": "{{fel}}"}).flaws[0].stops
 
@@ -115,12 +122,16 @@ def test_an_empty_annex_is_told_of():
 
 
 def test_a_section_is_not_moved_past_an_end():
-    assert outline.moved([1, 2, 3], 1, -1) == outline.moved([1, 2, 3], 3, 1) == [1, 2, 3]
+    assert (
+        outline.move_in_order([1, 2, 3], 1, -1)
+        == outline.move_in_order([1, 2, 3], 3, 1)
+        == [1, 2, 3]
+    )
 
 
 def test_a_plan_that_is_sent_has_come_to_its_end():
-    plan = journey.DocumentProgress(PaperKind.PLAN, DocumentState.ADOPTED, sent=True)
-    assert journey.next_step(plan).stage is None
+    plan = progress.DocumentProgress(PaperKind.PLAN, DocumentState.ADOPTED, sent=True)
+    assert progress.next_step(plan).stage is None
 
 
 def test_a_frozen_paper_is_read_as_it_was_written_and_only_numbers_count_as_changes():

@@ -9,8 +9,8 @@ from app.reporting.goals.domain.examples import (
     READ_EXAMPLE,
     Access,
     ExampleState,
-    pointed_out,
-    task,
+    describe_task,
+    find_identifying_words,
 )
 
 
@@ -38,13 +38,13 @@ from app.reporting.goals.domain.examples import (
     ],
 )
 def test_age_place_and_diagnosis_are_pointed_out(text, kind, words):
-    assert pointed_out({"situation": text}, ["Norsjö"]) == {kind: [words]}
+    assert find_identifying_words({"situation": text}, ["Norsjö"]) == {kind: [words]}
 
 
 def test_the_parties_and_spans_of_time_are_not():
     text = "Hen hade haft stöd i 12 år. Kommunen, Arbetsförmedlingen och Försäkringskassan möttes."
 
-    assert pointed_out({"heading": "En plan", "situation": text}, ["Norsjö"]) == {}
+    assert find_identifying_words({"heading": "En plan", "situation": text}, ["Norsjö"]) == {}
 
 
 @pytest.mark.parametrize(
@@ -66,4 +66,4 @@ def test_rule_anon_only_the_office_and_who_is_asked_read(
     actor = Actor(person, person, "Någon", frozenset({(role, None)}))
     access = Access(ExampleState(state), {1}, asks_chair)
 
-    assert (actor.may(READ_EXAMPLE, access), task(actor, access)[:3]) == (reads, told)
+    assert (actor.may(READ_EXAMPLE, access), describe_task(actor, access)[:3]) == (reads, told)

@@ -12,17 +12,17 @@ from hypothesis import strategies as st
 from app.funding.figures.domain import FigureCount, Gender, Measure, merge_with_default_choices
 from app.funding.figures.domain.goals import GoalVerdict
 from app.kernel.core.errors import DomainError
-from app.reporting.goals.domain import chapters, check_texts, gender, goals
+from app.reporting.goals.domain import chapters, gender, goals, require_valid_texts
 from app.reporting.goals.domain.gender import Pair
 from app.reporting.goals.domain.goals import YARDSTICKS, Area, Bound, Reading
-from app.reporting.goals.domain.participants import participants
+from app.reporting.goals.domain.participants import aggregate_participants
 
 LEAST, MOST = Bound.AT_LEAST, Bound.AT_MOST
 
 
 def judged(measure, target, result="", bound=LEAST, comment="", **readings):
-    aim = goals.aim("Målet", YARDSTICKS[measure], bound, target)
-    return goals.outcome(replace(aim, result=result, comment=comment), readings, 5)
+    aim = goals.build_aim("Målet", YARDSTICKS[measure], bound, target)
+    return goals.judge_goal(replace(aim, result=result, comment=comment), readings, 5)
 
 
 def plain(text):
@@ -65,7 +65,9 @@ GOALS_2024 = {
 
 @pytest.mark.parametrize("printed", GOALS_2024)
 def test_the_goals_of_2024_are_counted_as_they_were_printed(printed):
-    assert chapters.summary([judged(*one) for one in GOALS_2024[printed]]).startswith(printed)
+    assert chapters.summarize_goals([judged(*one) for one in GOALS_2024[printed]]).startswith(
+        printed
+    )
 
 
 @pytest.mark.parametrize(
@@ -87,8 +89,8 @@ def test_a_result_is_held_against_its_target_as_both_are_printed(goal, verdict):
 def test_a_part_of_a_year_is_not_judged():
     found = judged("new", 100, new=Reading("25", 25, early=True))
 
-    assert (found.result, chapters.light(found).text) == ("Hittills: 25", "Inte bedömt")
-    assert chapters.summary([found]) == "Inget mål är bedömt."
+    assert (found.result, chapters.verdict_cell(found).text) == ("Hittills: 25", "Inte bedömt")
+    assert chapters.summarize_goals([found]) == "Inget mål är bedömt."
 
 
 @pytest.mark.parametrize(
@@ -118,9 +120,9 @@ def test_rule_share_a_typed_result_has_part_and_whole(measure, result, code):
     ],
 )
 def test_prose_neither_contradicts_its_own_numbers_nor_names_a_person(text, code):
-    check_texts(text="74 % (77/104), 28 av 92 (30 procent) och 1 200 av 2 400 (50 %).")
+    require_valid_texts(text="74 % (77/104), 28 av 92 (30 procent) och 1 200 av 2 400 (50 %).")
 
-    assert refusal(check_texts, text=text) == code
+    assert refusal(require_valid_texts, text=text) == code
 
 
 @pytest.mark.parametrize(
@@ -146,10 +148,10 @@ def test_rule_small_a_result_tells_of_no_single_person(typed, shown, verdict):
 
 
 def test_rule_goal_what_is_missed_or_unjudged_needs_a_comment():
-    assert "inte är uppnått" in goals.lack(judged("yes", None, "Nej"))
-    assert "behöver ett resultat" in goals.lack(judged("yes", None))
-    assert not goals.lack(judged("yes", None, "Nej", comment="Flyttat."))
-    assert not goals.lack(judged("persons", 50, "1 av 2 svarande"))
+    assert "inte är uppnått" in goals.describe_missing_input(judged("yes", None, "Nej"))
+    assert "behöver ett resultat" in goals.describe_missing_input(judged("yes", None))
+    assert not goals.describe_missing_input(judged("yes", None, "Nej", comment="Flyttat."))
+    assert not goals.describe_missing_input(judged("persons", 50, "1 av 2 svarande"))
 
 
 def test_the_scorecard_has_a_word_and_a_shape_for_each_goal_and_says_why():
@@ -158,7 +160,9 @@ def test_the_scorecard_has_a_word_and_a_shape_for_each_goal_and_says_why():
         judged("number", 4, "3", comment="Flyttat."),
     )
 
-    (chapter,) = chapters.scorecard([Area("Tomt", "", ()), Area("Samverkan", "", found)], 2024)
+    (chapter,) = chapters.build_scorecard(
+        [Area("Tomt", "", ()), Area("Samverkan", "", found)], 2024
+    )
 
     said, table, why = chapter.parts
     assert said == "1 av 2 mål är uppnått."
@@ -185,9 +189,9 @@ MEASURES_2020 = [
 
 
 def test_rule_even_the_gender_index_of_2020_is_91():
-    found = [gender.compared("Mått", source, pair, 5) for source, pair in MEASURES_2020]
+    found = [gender.compare_genders("Mått", source, pair, 5) for source, pair in MEASURES_2020]
 
-    assert gender.index(found) == Reading("91 (10 av 11 mått)", 91)
+    assert gender.compute_index(found) == Reading("91 (10 av 11 mått)", 91)
     assert [n for n, one in enumerate(found) if not one.even] == [1]
     assert plain(found[0].women) == "415 av 914 personer (45 %)"
     assert found[9].women == "Fler än 39 av 44 svarande"  # 43 of 44 tells of one woman
@@ -213,20 +217,27 @@ def test_rule_even_the_gender_index_of_2020_is_91():
     ],
 )
 def test_rule_even_at_its_limits(source, pair, women, even):
-    found = gender.compared("Mått", source, pair, 5)
+    found = gender.compare_genders("Mått", source, pair, 5)
 
     assert (plain(found.women), found.even) == (women, even)
-    assert bool(gender.table([found]).remark) is (even is None)
-    assert (gender.index([found]).value is None) is (even is None)
+    assert bool(gender.build_gender_table([found]).remark) is (even is None)
+    assert (gender.compute_index([found]).value is None) is (even is None)
 
 
 def test_typed_gender_numbers_are_whole():
     both = {"women": 3, "men": 2, "women_whole": 9}
 
-    assert gender.typed("seats", both) == Pair(3, 2)
-    assert gender.typed("participants", both) is gender.typed("seats", {}) is None
-    assert refusal(gender.typed, "difference", both) == "social.no_counts"
-    assert refusal(gender.typed, "difference", both | {"men_whole": 1}) == "social.over_whole"
+    assert gender.parse_entered_pair("seats", both) == Pair(3, 2)
+    assert (
+        gender.parse_entered_pair("participants", both)
+        is gender.parse_entered_pair("seats", {})
+        is None
+    )
+    assert refusal(gender.parse_entered_pair, "difference", both) == "social.no_counts"
+    assert (
+        refusal(gender.parse_entered_pair, "difference", both | {"men_whole": 1})
+        == "social.over_whole"
+    )
 
 
 # 2020 by platform, women and men: participants, new; to work (with extratjänst), studies, other
@@ -253,7 +264,9 @@ def year_of(platforms, least):
                 yield FigureCount(measure, date(2020, 1, 1), date(2020, 12, 31), n, whom, key)
 
     reported = {n: list(counts(rows)) for n, rows in enumerate(platforms.values())}
-    found = participants(reported, merge_with_default_choices([]), year=2020, least=least)
+    found = aggregate_participants(
+        reported, merge_with_default_choices([]), year=2020, min_group_size=least
+    )
     tables = found.tables(dict(enumerate(platforms)))
     return found, {row.label: [c.text for c in row.cells] for one in tables for row in one.rows}
 

@@ -11,8 +11,8 @@ from app.funding.figures.domain import Gender
 from app.kernel.core.errors import DomainError
 from app.reporting.goals.domain import equivalents
 from app.reporting.goals.models import EquivalentsFile
-from app.reporting.goals.queries import figures_of, select_figures
-from app.reporting.goals.services.equivalents import MOST_BYTES, understood
+from app.reporting.goals.queries import merge_figures, select_figures
+from app.reporting.goals.services.equivalents import MAX_FILE_BYTES, parse_scb_file
 
 OURS = ["Bodens", "Piteå"]
 TITLE = (
@@ -92,7 +92,7 @@ LAYOUTS = {
 
 @pytest.mark.parametrize("layout", LAYOUTS)
 def test_every_layout_gives_the_same_figures(layout):
-    found = understood(LAYOUTS[layout], OURS)
+    found = parse_scb_file(LAYOUTS[layout], OURS)
 
     assert found.figures == FIGURES
     assert found.remarks[-1] == "Piteå kommun finns inte i filen."
@@ -106,11 +106,11 @@ def test_only_what_somebody_has_added_is_listed_as_unread(layout):
         "a column of one's own": ("Kolumnen ”Kollad”: ”Kollad”, ”Kollad” och ”Kollad”.",),
     }
 
-    assert understood(LAYOUTS[layout], OURS).unread == added.get(layout, ())
+    assert parse_scb_file(LAYOUTS[layout], OURS).unread == added.get(layout, ())
 
 
 def test_two_dots_are_named_and_never_read_as_nought():
-    remarks = understood(WIDE.encode(), OURS).remarks
+    remarks = parse_scb_file(WIDE.encode(), OURS).remarks
 
     assert remarks[0] == "Filen saknar uppgift för Boden, kvinnor, februari 2020."
 
@@ -119,7 +119,7 @@ def test_ten_years_side_by_side_in_a_workbook_are_all_read():
     months = [f"{year}M{month:02}" for year in range(2014, 2024) for month in range(1, 13)]
     heads = [["", SUM, *[""] * 119, "Folkmängd"], ["", *months, *months]]
 
-    found = understood(workbook([*heads, ["Boden", *[2000] * 120, *[15000] * 120]]), OURS)
+    found = parse_scb_file(workbook([*heads, ["Boden", *[2000] * 120, *[15000] * 120]]), OURS)
 
     assert list(found.figures.values()) == [(2000, 15000)] * 120
 
@@ -131,14 +131,16 @@ def test_the_six_benefits_are_added_when_their_sum_was_not_chosen():
         "Boden;2020M01;1;2;3;4;5;6,5;100\n"
     )
 
-    assert understood(text.encode(), OURS).figures == {("Boden", Gender.ALL, 2020, 1): (22, 100)}
+    assert parse_scb_file(text.encode(), OURS).figures == {
+        ("Boden", Gender.ALL, 2020, 1): (22, 100)
+    }
 
 
 MANY = f"region;månad;{SUM};Folkmängd\n" + "".join(f"By{'a' * n};2020M01;1;9\n" for n in range(31))
 
 
 def test_of_the_whole_country_only_the_members_are_kept():
-    found = understood(f"{MANY}Boden;2020M01;2;9\n".encode(), OURS)
+    found = parse_scb_file(f"{MANY}Boden;2020M01;2;9\n".encode(), OURS)
 
     assert [key[0] for key in found.figures] == ["Boden"]
 
@@ -158,13 +160,13 @@ def test_of_the_whole_country_only_the_members_are_kept():
         ("", "no_table", ""),
         (MANY, "too_many", "30"),
         ("%PDF-1.7", "not_read", "ingen tabell"),
-        ("x" * (MOST_BYTES + 1), "too_large", ""),
+        ("x" * (MAX_FILE_BYTES + 1), "too_large", ""),
     ],
     ids=lambda value: value[:12],
 )
 def test_a_refusal_names_its_cause(text, code, said):
     with pytest.raises(DomainError) as caught:
-        understood(text.encode(), OURS)
+        parse_scb_file(text.encode(), OURS)
 
     assert caught.value.code == f"equivalents.{code}"
     assert said in str(caught.value.details)
@@ -182,7 +184,7 @@ def test_half_a_year_is_compared_with_the_same_months_and_kommuner_are_weighed()
         for whom in (Gender.WOMEN, Gender.MEN)
     }
 
-    chart, _ = equivalents.exhibits(figures, OURS, 2020)
+    chart, _ = equivalents.build_exhibits(figures, OURS, 2020)
 
     assert [[row.label, *(cell.text for cell in row.cells)] for row in chart.table.rows] == [
         ["Boden", "13,3\xa0%", "14,1\xa0%", "−0,8"],
@@ -190,14 +192,14 @@ def test_half_a_year_is_compared_with_the_same_months_and_kommuner_are_weighed()
         ["Förbundets kommuner", "10,3\xa0%", "10,4\xa0%", "−0,1"],
     ]
     assert chart.table.caption.endswith("januari–februari 2020")
-    first, _ = equivalents.exhibits(figures, OURS, 2019)
+    first, _ = equivalents.build_exhibits(figures, OURS, 2019)
     assert [cell.text for cell in first.table.rows[0].cells[1:]] == ["–", "–"]
-    assert equivalents.reading(figures, OURS, 2020).value == 1
-    assert equivalents.reading(figures, OURS, 2019).value is None
-    assert equivalents.exhibits(figures, OURS, 2021) == ()
+    assert equivalents.compute_trend_reading(figures, OURS, 2020).value == 1
+    assert equivalents.compute_trend_reading(figures, OURS, 2019).value is None
+    assert equivalents.build_exhibits(figures, OURS, 2021) == ()
     del figures["Boden", Gender.MEN, 2020, 2]
     assert "i Boden och Piteå (10,3\xa0%) januari 2020" in (
-        equivalents.reading(figures, [*OURS, "Luleå"], 2020).words
+        equivalents.compute_trend_reading(figures, [*OURS, "Luleå"], 2020).words
     )
 
 
@@ -207,7 +209,7 @@ def test_names_in_steps_with_a_row_each():
     )
     text += f";kvinnor\n;;20-64 år\n;;;{SUM};1100\n;;;Folkmängd;7400\n\nKälla: SCB\n"
 
-    found = understood(text.encode(), OURS).figures
+    found = parse_scb_file(text.encode(), OURS).figures
 
     assert found == {key: one for key, one in FIGURES.items() if key[::3] == ("Boden", 1)}
 
@@ -216,7 +218,7 @@ def test_a_later_file_replaces_a_month_whole():
     by_gender = EquivalentsFile(rows=[[*key, *numbers] for key, numbers in FIGURES.items()])
     totals = EquivalentsFile(rows=[["Boden", "all", 2020, 1, 1900, 15400]])
 
-    found = figures_of([by_gender, totals])
+    found = merge_figures([by_gender, totals])
 
     assert [key[1:] for key in found if key[0] == "Boden"] == [
         (Gender.MEN, 2020, 2),
@@ -237,34 +239,36 @@ def test_a_month_without_reported_assistance_is_left_out_of_both_years(unreporte
         for month, count in counts.items()
     ]
 
-    file = understood(with_assistance(*rows), ["Bodens"])
+    file = parse_scb_file(with_assistance(*rows), ["Bodens"])
 
     assert (len(file.figures), len(file.remarks)) == (3, 1)
-    reading = equivalents.reading(file.figures, ["Bodens"], 2025)
+    reading = equivalents.compute_trend_reading(file.figures, ["Bodens"], 2025)
     assert reading.value == 0
     assert "(14,1\xa0%) januari 2025, mot 13,4" in reading.words
 
 
 def test_no_assistance_for_one_gender_is_a_count():
-    file = understood(with_assistance("män;2024M01;90;0", "kvinnor;2024M01;80;2"), ["Bodens"])
+    file = parse_scb_file(with_assistance("män;2024M01;90;0", "kvinnor;2024M01;80;2"), ["Bodens"])
 
     assert (len(file.figures), file.remarks) == (2, ())
 
 
 def test_a_file_with_only_unreported_months_is_refused():
     with pytest.raises(DomainError, match=r"equivalents\.unreported"):
-        understood(with_assistance("totalt;2024M01;90;0"), OURS)
+        parse_scb_file(with_assistance("totalt;2024M01;90;0"), OURS)
 
 
 def test_the_age_span_is_read_from_the_file():
-    file = understood(with_assistance("totalt;2024M01;90;5", ages="20-65"), OURS)
+    file = parse_scb_file(with_assistance("totalt;2024M01;90;5", ages="20-65"), OURS)
     titled = f"Antal i åldrarna 20-66 år\n\nregion;månad;{SUM};Folkmängd\nBoden;2020M01;1;9\n"
 
-    assert (file.ages, understood(titled.encode(), OURS).ages) == ("20–65", "20–66")
-    chart, table = equivalents.exhibits(file.figures, OURS, 2024, file.ages)
+    assert (file.ages, parse_scb_file(titled.encode(), OURS).ages) == ("20–65", "20–66")
+    chart, table = equivalents.build_exhibits(file.figures, OURS, 2024, file.ages)
     assert "20–65 år" in chart.table.caption
     assert "Invånare 20–65 år" in table.columns
-    assert understood(WIDE.encode(), OURS, "20–65").figures["Boden", Gender.MEN, 2020, 1][0] == 920
+    assert (
+        parse_scb_file(WIDE.encode(), OURS, "20–65").figures["Boden", Gender.MEN, 2020, 1][0] == 920
+    )
 
 
 def test_age_spans_are_never_compared():
@@ -275,5 +279,5 @@ def test_age_spans_are_never_compared():
 
     figures, ages = select_figures(files, 2025)
 
-    assert (equivalents.years_in(figures), ages) == ([2025], "20–65")
+    assert (equivalents.list_years(figures), ages) == ([2025], "20–65")
     assert select_figures(files, 2024)[1] == "20–64"

@@ -9,9 +9,9 @@ from hypothesis import strategies as st
 from app.funding.figures.domain import GENDERS, Gender
 from app.reporting.indicators.domain import Share
 from app.reporting.indicators.domain.entries import FigureEntry
-from app.reporting.indicators.domain.hiding import Origin, hidden
+from app.reporting.indicators.domain.hiding import Origin, find_hidden_margins
 from app.reporting.indicators.domain.report import Report
-from app.reporting.indicators.domain.results import results
+from app.reporting.indicators.domain.results import aggregate_results
 from app.reporting.surveys.domain import SurveyState, catalogue
 from app.reporting.surveys.domain.counting import Answered, Counted
 
@@ -21,19 +21,19 @@ WOMEN, MEN, NOT_STATED = GENDERS
 
 def test_rule_small_the_neighbour_that_would_reveal_a_group_is_hidden_with_it():
     grid = {(A, WOMEN): 43, (A, MEN): 20, (A, NOT_STATED): 4}
-    assert hidden(grid, 10) == {MEN, NOT_STATED}
-    assert hidden(grid, 4) == set()
+    assert find_hidden_margins(grid, 10) == {MEN, NOT_STATED}
+    assert find_hidden_margins(grid, 4) == set()
 
 
 def test_rule_small_an_initiative_less_the_women_is_never_one_man():
-    assert hidden({(A, WOMEN): 12, (A, MEN): 1, (B, MEN): 14}, 10) == {A, B}
-    assert hidden({(A, WOMEN): 12, (B, MEN): 14}, 10) == set()
+    assert find_hidden_margins({(A, WOMEN): 12, (A, MEN): 1, (B, MEN): 14}, 10) == {A, B}
+    assert find_hidden_margins({(A, WOMEN): 12, (B, MEN): 14}, 10) == set()
 
 
 @given(st.lists(st.sampled_from([0, 0, 0, 1, 2, 4, 9, 12, 30]), min_size=9, max_size=9))
 def test_rule_small_no_sum_or_difference_of_what_is_shown_is_a_small_group(answers):
     grid = dict(zip(product((A, B, C), GENDERS), answers, strict=True))
-    gone = hidden(grid, 10)
+    gone = find_hidden_margins(grid, 10)
     shown = [one for one in (Gender.ALL, *GENDERS, A, B, C) if one not in gone]
 
     for signs in product((-1, 0, 1), repeat=len(shown)):
@@ -42,7 +42,7 @@ def test_rule_small_no_sum_or_difference_of_what_is_shown_is_a_small_group(answe
             n for cell, n in grid.items() if sum(weight.get(one, 0) for one in (*cell, Gender.ALL))
         )
         assert touched == 0 or touched >= 10
-    assert hidden(grid, 3) <= gone
+    assert find_hidden_margins(grid, 3) <= gone
 
 
 def survey(number, **links):
@@ -65,8 +65,8 @@ def survey(number, **links):
 
 
 def test_rule_small_the_same_rows_are_hidden_under_all_of_a_groups_questions():
-    found = results(
-        2024, surveys=[survey(1, A=(25, 25, 20), B=(24, 24, 24), C=(1, 1, 0))], least=10
+    found = aggregate_results(
+        2024, surveys=[survey(1, A=(25, 25, 20), B=(24, 24, 24), C=(1, 1, 0))], min_group_size=10
     )
 
     assert [one.initiatives for one in found.answered] == [
@@ -76,10 +76,12 @@ def test_rule_small_the_same_rows_are_hidden_under_all_of_a_groups_questions():
 
 def test_rule_small_a_second_survey_cannot_be_read_as_the_difference_from_the_first():
     first = survey(1, A=(27, 27, 27), B=(20, 20, 20))
-    before = results(2024, surveys=[first], least=10).answered[0]
+    before = aggregate_results(2024, surveys=[first], min_group_size=10).answered[0]
 
-    few = results(2024, surveys=[first, survey(2, A=(1, 1, 1))], least=10)
-    many = results(2024, surveys=[first, survey(2, A=(1, 1, 1), B=(12, 12, 12))], least=10)
+    few = aggregate_results(2024, surveys=[first, survey(2, A=(1, 1, 1))], min_group_size=10)
+    many = aggregate_results(
+        2024, surveys=[first, survey(2, A=(1, 1, 1), B=(12, 12, 12))], min_group_size=10
+    )
 
     assert (few.answered[0].genders, few.answered[0].initiatives) == (
         before.genders,
@@ -93,7 +95,9 @@ def test_rule_small_a_second_survey_cannot_be_read_as_the_difference_from_the_fi
 
 def test_rule_small_the_register_study_counts_persons():
     shares = [
-        results(2024, own=[FigureEntry("11", part, 41)], least=10, fewest_persons=5)
+        aggregate_results(
+            2024, own_entries=[FigureEntry("11", part, 41)], min_group_size=10, fewest_persons=5
+        )
         .answered[0]
         .share
         for part in (3, 5, 38)
@@ -108,8 +112,10 @@ def test_rule_small_too_few_answers_are_told_in_words_in_the_place_of_charts():
     unused = Answered("ongoing", None, "B", None, {})
     counts = {"women": few.links[0].counts["women"] | {own.key: [4, 0, 0, 0, 0, 0]}}
     links = (replace(few.links[0], counts=counts), unused)
-    found = results(2024, surveys=[replace(few, questions=(own, reworded), links=links)], least=10)
-    report = Report(found, results(2023, least=10))
+    found = aggregate_results(
+        2024, surveys=[replace(few, questions=(own, reworded), links=links)], min_group_size=10
+    )
+    report = Report(found, aggregate_results(2023, min_group_size=10))
 
     summary, _, charts = report.overview()
 

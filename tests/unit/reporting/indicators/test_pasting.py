@@ -3,9 +3,9 @@
 import pytest
 
 from app.kernel.text.parsing import ParseError
-from app.reporting.indicators.documents import sheet_to_fill
+from app.reporting.indicators.documents import build_paste_template
 from app.reporting.indicators.domain.entries import LABELS, FigureEntry, Source
-from app.reporting.indicators.domain.pasting import understand
+from app.reporting.indicators.domain.pasting import parse_pasted_results
 
 NATIONAL, OWN = Source.NATIONAL, Source.OWN
 USEFUL = "Får du stödet på ett sätt som är till stor nytta för dig?"
@@ -17,7 +17,7 @@ COUNTS = "Indikator;Grupp;Positiva svar;Antal svar;Kvinnor;Män\n1;Pågående;"
     "cell", ["87%", "87\xa0%", "0,87", "0.87", "87", "86,5 %", "0,8712", "87 % (90 %)", "87 av 100"]
 )
 def test_ordinary_spellings_of_a_share(cell):
-    assert understand(RIKET + cell, NATIONAL, 2024).entries == {
+    assert parse_pasted_results(RIKET + cell, NATIONAL, 2024).entries == {
         "1.ongoing": FigureEntry("1.ongoing", 87)
     }
 
@@ -40,12 +40,14 @@ def test_ordinary_spellings_of_a_share(cell):
     ],
 )
 def test_ordinary_shapes_of_a_table(text):
-    found = understand(text, NATIONAL, 2024)
+    found = parse_pasted_results(text, NATIONAL, 2024)
     assert (list(found.entries.values()), found.left) == ([FigureEntry("1.ongoing", 87)], [])
 
 
 def test_columns_in_any_order():
-    found = understand("Män,Kvinnor,Riket,Grupp,Indikator\n73,76,75,Pågående,1", NATIONAL, 2024)
+    found = parse_pasted_results(
+        "Män,Kvinnor,Riket,Grupp,Indikator\n73,76,75,Pågående,1", NATIONAL, 2024
+    )
     assert found.entries["1.ongoing"] == FigureEntry("1.ongoing", 75, women_part=76, men_part=73)
 
 
@@ -64,7 +66,7 @@ def test_columns_in_any_order():
     ],
 )
 def test_two_rows_of_headings_and_a_question_by_its_number(text):
-    found = understand(text, NATIONAL, 2024)
+    found = parse_pasted_results(text, NATIONAL, 2024)
     assert list(found.entries.values()) == [
         FigureEntry("1.ongoing", 75, women_part=76, men_part=73)
     ]
@@ -73,7 +75,7 @@ def test_two_rows_of_headings_and_a_question_by_its_number(text):
 def test_merged_cells_and_a_row_for_each_gender():
     text = "Indikator\tGrupp\tKön\tRiket\n1\tPågående\tKvinnor\t0,9\n\t\tMän\t0,8\n"
     text += "\tPågående\tTotalt\t0,85\n\tVid avslut\t\t1\n11\t\t\t0,4"
-    assert list(understand(text, NATIONAL, 2024).entries.values()) == [
+    assert list(parse_pasted_results(text, NATIONAL, 2024).entries.values()) == [
         FigureEntry("1.ongoing", 85, women_part=90, men_part=80),
         FigureEntry("1.ended", 100),
         FigureEntry("11", 40),
@@ -103,7 +105,7 @@ def test_merged_cells_and_a_row_for_each_gender():
     ],
 )
 def test_own_counts(text, entry):
-    found = understand(text, OWN, 2024)
+    found = parse_pasted_results(text, OWN, 2024)
     assert (list(found.entries.values()), found.left) == ([entry], [])
 
 
@@ -142,7 +144,7 @@ def test_own_counts(text, entry):
     ],
 )
 def test_a_row_that_cannot_be_kept_is_named_with_its_cause(text, source, cause):
-    (left,) = understand(text, source, 2024).left
+    (left,) = parse_pasted_results(text, source, 2024).left
     assert left.startswith("Rad ")
     assert cause in left
 
@@ -158,25 +160,27 @@ def test_a_row_that_cannot_be_kept_is_named_with_its_cause(text, source, cause):
 )
 def test_what_is_no_table_of_the_year_is_refused(text, cause):
     with pytest.raises(ParseError, match=cause):
-        understand(text, NATIONAL, 2024)
+        parse_pasted_results(text, NATIONAL, 2024)
 
 
 def test_a_title_about_another_year_is_pointed_out():
-    (said,) = understand(f"Riket 2023\n{RIKET}87", NATIONAL, 2024).remarks
+    (said,) = parse_pasted_results(f"Riket 2023\n{RIKET}87", NATIONAL, 2024).remarks
     assert said == "Rubriken nämner 2023, men talen sparas på 2024."
 
 
 @pytest.mark.parametrize(("source", "cells"), [(NATIONAL, ["50 %"]), (OWN, ["5", "10"])])
 def test_the_sheet_to_fill_is_read_back_whole(source, cells):
-    head, *rows = sheet_to_fill(source)
+    head, *rows = build_paste_template(source)
     text = "\n".join(map("\t".join, [head, *([*row, *cells] for row in rows)]))
-    found = understand(text, source, 2024)
+    found = parse_pasted_results(text, source, 2024)
     assert (list(found.entries), found.left, found.remarks) == (list(LABELS), [], [])
     assert found.unread == []
 
 
 def test_a_count_of_so_many_under_the_heading_svar_is_the_result():
-    found = understand(f"Grupp\tFråga\tSvar\nDeltagare pågående\t{USEFUL}\t2 av 3", OWN, 2024)
+    found = parse_pasted_results(
+        f"Grupp\tFråga\tSvar\nDeltagare pågående\t{USEFUL}\t2 av 3", OWN, 2024
+    )
     assert list(found.entries.values()) == [FigureEntry("1.ongoing", 2, 3)]
 
 
@@ -193,6 +197,6 @@ def test_a_count_of_so_many_under_the_heading_svar_is_the_result():
     ],
 )
 def test_figures_that_are_not_read_are_listed(text, unread):
-    understood = understand(text, NATIONAL, 2024)
+    understood = parse_pasted_results(text, NATIONAL, 2024)
 
     assert (list(understood.entries), understood.unread) == (["1.ongoing"], unread)

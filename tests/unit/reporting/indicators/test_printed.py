@@ -8,9 +8,14 @@ import pytest
 from app.funding.figures.domain import Gender
 from app.reporting.indicators.domain import Share
 from app.reporting.indicators.domain.entries import FigureEntry, Source
-from app.reporting.indicators.domain.pasting import understand
+from app.reporting.indicators.domain.pasting import parse_pasted_results
 from app.reporting.indicators.domain.report import SUMMARY, Report
-from app.reporting.indicators.domain.results import Trend, doubts, results, trend
+from app.reporting.indicators.domain.results import (
+    Trend,
+    aggregate_results,
+    compute_trend,
+    list_implausible_figures,
+)
 
 TEXT = (Path(__file__).parents[3] / "data" / "indicators_2021.tsv").read_text(encoding="utf-8")
 HEAD, *LINES = TEXT.splitlines()
@@ -20,7 +25,7 @@ RESPONSES = "Grupp\tInkomna svar\tVarav kvinnor\tVarav män\tEj uppgivet kön\n"
 
 
 def read(text, source=Source.OWN, year=2021):
-    return understand(text, source, year)
+    return parse_pasted_results(text, source, year)
 
 
 def table(number):
@@ -28,8 +33,10 @@ def table(number):
 
 
 def report(own, national=(), *, least=3, before=(), comments=None):
-    now = results(2021, own=own, national=national, least=least)
-    return Report(now, results(2020, own=before, least=least), comments or {})
+    now = aggregate_results(2021, own_entries=own, national=national, min_group_size=least)
+    return Report(
+        now, aggregate_results(2020, own_entries=before, min_group_size=least), comments or {}
+    )
 
 
 def printed(found, key):
@@ -124,7 +131,7 @@ def test_a_wrong_total_is_named_and_the_report_counts_its_own(answers, total):
 
 def test_a_question_with_more_answers_than_its_group_is_named():
     own = [*read(RESPONSES + "Styrelse\t4 (5)").entries.values(), *read(table(30)).entries.values()]
-    said = [text for _, text in doubts(report(own).now)]
+    said = [text for _, text in list_implausible_figures(report(own).now)]
     assert said == ["Frågan har 5 svar, men gruppen har bara 4."]
 
 
@@ -140,7 +147,10 @@ def test_a_comment_that_names_other_per_cent_than_the_tables_is_pointed_out():
     found = report(
         [FigureEntry("1.ended", 9, 11)], before=[FigureEntry("1.ended", 16, 16)], comments=said
     )
-    assert (found.strange_shares("1"), found.strange_shares(SUMMARY)) == (["81\xa0%"], [])
+    assert (found.list_unmatched_percentages("1"), found.list_unmatched_percentages(SUMMARY)) == (
+        ["81\xa0%"],
+        [],
+    )
     assert printed(found, "1")["Alla"][2:5] == ["100 %", "16 av 16", "↓ Lägre"]
 
 
@@ -157,7 +167,7 @@ def test_a_comment_that_names_other_per_cent_than_the_tables_is_pointed_out():
     ],
 )
 def test_rule_margin_an_arrow_needs_more_than_two_points_and_one_answer(now, other, expected):
-    assert trend(now, other) is expected
+    assert compute_trend(now, other) is expected
 
 
 def test_women_and_men_are_printed_from_their_counts():
@@ -169,4 +179,4 @@ def test_women_and_men_are_printed_from_their_counts():
 
 def test_rikets_total_outside_both_women_and_men_is_named():
     found = report([], [FigureEntry("1.ongoing", 70, None, 76, None, 73)])
-    assert [text[:12] for _, text in doubts(found.now)] == ["Riket: Alla "]
+    assert [text[:12] for _, text in list_implausible_figures(found.now)] == ["Riket: Alla "]

@@ -6,12 +6,12 @@ from hypothesis import strategies as st
 from app.funding.figures.domain import Gender
 from app.funding.figures.domain.display import format_share, reveals_persons
 from app.funding.figures.domain.goals import GoalResult
-from app.reporting.goals.domain.goals import of_persons
+from app.reporting.goals.domain.goals import build_persons_reading
 from app.reporting.indicators.domain import Share
 from app.reporting.indicators.domain.entries import REGISTER, FigureEntry
-from app.reporting.indicators.domain.results import results
+from app.reporting.indicators.domain.results import aggregate_results
 from app.reporting.surveys.domain import AskedQuestion, SurveyState, catalogue
-from app.reporting.surveys.domain.counting import Answered, Counted, together
+from app.reporting.surveys.domain.counting import Answered, Counted, merge_counts
 
 LEAST, PERSONS = 10, 5
 QUESTION = AskedQuestion("own.1", "ongoing", "Trivs du?", ("Nej", "Ja"), 1)
@@ -27,7 +27,7 @@ def count(women=NOBODY, men=NOBODY):
 def link(name, counts, *, late=None, is_left_out=False):
     if late is None:
         return Answered("ongoing", None, name, None, counts, is_left_out=is_left_out)
-    return Answered("ongoing", None, name, None, together(counts, late), late, counts)
+    return Answered("ongoing", None, name, None, merge_counts(counts, late), late, counts)
 
 
 def survey(*links, number=1):
@@ -36,7 +36,9 @@ def survey(*links, number=1):
 
 
 def figure(*surveys, least=LEAST, persons=PERSONS):
-    [only] = results(2026, surveys=surveys, least=least, fewest_persons=persons).figures.values()
+    [only] = aggregate_results(
+        2026, surveys=surveys, min_group_size=least, fewest_persons=persons
+    ).figures.values()
     return only
 
 
@@ -116,10 +118,13 @@ def test_goals_and_the_register_study_hide_the_same_shares_of_persons(pair):
     is_hidden = part < PERSONS or 0 < whole - part < PERSONS or part == whole < 2 * PERSONS
     typed = FigureEntry(REGISTER.key, part, whole)
 
-    study = results(2026, own=[typed], least=PERSONS, fewest_persons=PERSONS).figures[REGISTER]
+    study = aggregate_results(
+        2026, own_entries=[typed], min_group_size=PERSONS, fewest_persons=PERSONS
+    ).figures[REGISTER]
 
     assert reveals_persons(part, whole, PERSONS) == is_hidden
     assert (
-        of_persons(GoalResult(format_share(*pair, "avslutade"), *pair), PERSONS).hidden == is_hidden
+        build_persons_reading(GoalResult(format_share(*pair, "avslutade"), *pair), PERSONS).hidden
+        == is_hidden
     )
     assert (study.share is None) == is_hidden

@@ -4,7 +4,7 @@ import pytest
 
 from app.kernel.core.errors import DomainError
 from app.reporting.surveys.domain import AskedQuestion
-from app.reporting.surveys.domain.pasting import read_counts
+from app.reporting.surveys.domain.pasting import parse_pasted_counts
 
 QUESTIONS = [
     AskedQuestion("a", "g", "Är stödet bra?", ("Sällan", "Ofta", "Alltid"), 1),
@@ -14,7 +14,7 @@ BOTH = {"a": [0, 2, 5], "b": [1, 3, 0]}
 
 
 def read(text, questions=QUESTIONS):
-    return read_counts(text.replace("|", "\t"), questions).counts
+    return parse_pasted_counts(text.replace("|", "\t"), questions).counts
 
 
 @pytest.mark.parametrize(
@@ -35,13 +35,13 @@ def read(text, questions=QUESTIONS):
     ],
 )
 def test_an_ordinary_table_gives_the_same_counts(text):
-    assert read_counts(text.replace("|", "\t"), QUESTIONS) == (BOTH, [])
+    assert parse_pasted_counts(text.replace("|", "\t"), QUESTIONS) == (BOTH, [])
 
 
 def test_an_answer_that_the_question_lacks_and_a_sum_that_is_none_are_listed():
     text = ";Sällan;Ofta;Alltid;Vet ej\nFråga 1;0;2;5;7\nFråga 2;1;3;0;4\nTotalt;1;5;9"
 
-    assert read_counts(text, QUESTIONS) == (
+    assert parse_pasted_counts(text, QUESTIONS) == (
         BOTH,
         ["Rad 4: ”Totalt”, ”1”, ”5” och ”9”.", "Kolumnen ”Vet ej”: ”7” och ”4”."],
     )

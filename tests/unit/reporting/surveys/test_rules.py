@@ -12,8 +12,8 @@ from app.reporting.surveys.domain import (
     SurveyEvent,
     SurveyState,
     catalogue,
-    check_question,
     counting,
+    require_valid_question,
     wording,
 )
 
@@ -25,7 +25,7 @@ def test_fifteen_indicators_are_measured_by_survey_and_the_eleventh_is_not():
     assert len(catalogue.NATIONAL) == len(catalogue.QUESTIONS) == 41
     assert {one.indicator for one in catalogue.QUESTIONS if one.positive == 3} == {7}
     for one in catalogue.QUESTIONS:
-        check_question(one, catalogue.QUESTIONS)
+        require_valid_question(one, catalogue.QUESTIONS)
 
 
 @pytest.mark.parametrize(
@@ -48,7 +48,7 @@ def test_what_the_association_has_changed_is_not_called_national(change):
 )
 def test_a_question_that_cannot_be_counted_is_refused(change, code):
     with pytest.raises(DomainError, match=code):
-        check_question(replace(FIRST, **change), catalogue.QUESTIONS)
+        require_valid_question(replace(FIRST, **change), catalogue.QUESTIONS)
 
 
 def test_rule_anon_nothing_but_a_draft_can_be_opened():
@@ -72,9 +72,11 @@ def test_a_survey_opens_with_questions_links_and_time():
 
 def test_rule_anon_the_counts_do_not_tell_who_came_first_or_what_went_together():
     def counted(*sheets):
-        added = (counting.one_sheet(Gender.MEN, one) for one in sheets)
+        added = (counting.build_single_form_counts(Gender.MEN, one) for one in sheets)
         return repr(
-            counting.together(counting.nothing(catalogue.GROUPS[0], [FIRST, SECOND]), *added)
+            counting.merge_counts(
+                counting.build_zero_counts(catalogue.GROUPS[0], [FIRST, SECOND]), *added
+            )
         )
 
     a, b = FIRST.key, SECOND.key
@@ -84,18 +86,18 @@ def test_rule_anon_the_counts_do_not_tell_who_came_first_or_what_went_together()
 
 def test_only_the_latest_forms_are_remembered():
     marks = ""
-    for number in range(counting.REMEMBERED + 1):
-        marks = counting.marked(marks, str(number))
+    for number in range(counting.MAX_REMEMBERED_TICKETS + 1):
+        marks = counting.add_ticket_mark(marks, str(number))
 
-    assert counting.marked(marks, "1") is None
-    assert counting.marked(marks, "0")
+    assert counting.add_ticket_mark(marks, "1") is None
+    assert counting.add_ticket_mark(marks, "0")
 
 
 @pytest.mark.parametrize("row", [[0, 0, 0, 0, 2, 2], [0, 0, 0, 0, -1, 1], [1, 1]])
 def test_counts_that_cannot_be_are_pointed_out(row):
     right = {"sheets": [3], SECOND.key: [0, 0, 1, 0, 1, 1]}
 
-    assert counting.faults({"men": {**right, FIRST.key: row}}, [FIRST, SECOND]) == [
+    assert counting.find_invalid_rows({"men": {**right, FIRST.key: row}}, [FIRST, SECOND]) == [
         ("men", FIRST.key)
     ]
 
@@ -103,5 +105,8 @@ def test_counts_that_cannot_be_are_pointed_out(row):
 def test_a_language_is_offered_to_the_groups_that_have_a_question_in_it():
     translations = {"ar": {FIRST.text: "سؤال"}, "fi": {"Ja": "Kyllä"}}
 
-    assert [one.code for one in wording.offered(translations, [FIRST])] == ["sv", "ar"]
-    assert [one.code for one in wording.offered(translations, [SECOND])] == ["sv"]
+    assert [one.code for one in wording.list_offered_languages(translations, [FIRST])] == [
+        "sv",
+        "ar",
+    ]
+    assert [one.code for one in wording.list_offered_languages(translations, [SECOND])] == ["sv"]

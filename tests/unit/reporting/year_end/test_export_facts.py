@@ -9,7 +9,7 @@ from app.finance.budget.domain.plan import BudgetItem, BudgetPlan, BudgetState
 from app.finance.ledger.domain import book_entries, budget_entries
 from app.finance.ledger.domain.outlook import build_outlook
 from app.funding.ledger.domain import Ledger
-from app.reporting.year_end.domain.exports import association_facts, scb_facts
+from app.reporting.year_end.domain.exports import build_association_facts, build_scb_facts
 
 LINES = all_lines(
     [build_member_line(1, "Regionen"), build_member_line(2, "Norsjö"), build_member_line(3, "Malå")]
@@ -42,7 +42,7 @@ def test_funds_are_those_decided_and_administration_is_all_but_the_initiatives()
     plan = BudgetPlan(1, 2024, 1, BudgetState.ADOPTED, "§ 1", None, amounts, LINES)
     decided = {"state": 100, "member-1": 50, "member-2": 30, "member-3": 20}
 
-    found = values(association_facts(outlook(outcome, plan), outcome, decided, PARTIES))
+    found = values(build_association_facts(outlook(outcome, plan), outcome, decided, PARTIES))
 
     assert [found[f"from_{one}"] for one in ("state", "region", "municipalities")] == [100, 50, 50]
     assert (found["administration_budget"], found["administration_outcome"]) == (8, 7)
@@ -50,7 +50,7 @@ def test_funds_are_those_decided_and_administration_is_all_but_the_initiatives()
 
 def test_funds_that_are_booked_in_one_sum_are_given_to_no_member():
     outcome = books(("3510", "state", 90), ("3520", "contributions", 10), ("1930", "cash", 130))
-    assert values(association_facts(outlook(outcome), outcome, {}, PARTIES)) == {
+    assert values(build_association_facts(outlook(outcome), outcome, {}, PARTIES)) == {
         "allotted": 100,
         "equity_opening": 30,
         "equity_closing": 130,
@@ -64,7 +64,7 @@ def test_scb_gets_pensions_apart_and_the_boards_fees_among_the_staffs():
         ("5010", "board", 2),
         ("6450", "board", 1),
     )
-    found = values(scb_facts(outcome, PARTIES))
+    found = values(build_scb_facts(outcome, PARTIES))
     assert [found[one] for one in ("pensions", "provisions", "personnel", "other_costs")] == [
         5,
         3,
@@ -76,7 +76,7 @@ def test_scb_gets_pensions_apart_and_the_boards_fees_among_the_staffs():
 def test_eight_accounts_are_named_and_more_are_counted():
     def sources(many):
         outcome = books(*((str(1930 + n), "cash", 1) for n in range(many)))
-        return {one.source for one in scb_facts(outcome, PARTIES).values()}
+        return {one.source for one in build_scb_facts(outcome, PARTIES).values()}
 
     assert "Bokfört på 1930, 1931, 1932, 1933, 1934, 1935, 1936 och 1937." in sources(8)
     assert "Bokfört på 9 konton från 1930 till 1938." in sources(9)

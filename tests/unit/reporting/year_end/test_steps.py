@@ -11,7 +11,7 @@ from app.finance.statements.domain import PaperKind
 from app.meetings.calendar.domain import NOT_OURS, DutyKind, build_duties
 from app.reporting.annual_report.domain import DocumentState as State
 from app.reporting.year_end import domain
-from app.reporting.year_end.domain import Facts, Stage, Written
+from app.reporting.year_end.domain import DocumentStatus, Facts, Stage
 from tests.factories.statements import booked, printed
 
 DAY = date(2025, 11, 20)
@@ -34,10 +34,10 @@ def facts(today, *, year=2026, done=None, began=date.min, **given):
 
 
 def annual(state, *days):
-    return {"annual": Written(state, *days), **BUDGET, **BOOKED}
+    return {"annual": DocumentStatus(state, *days), **BUDGET, **BOOKED}
 
 
-DRAFT = Written(State.DRAFTING)
+DRAFT = DocumentStatus(State.DRAFTING)
 TALKED = {DutyKind.CONSULTATION: "Ärende 1"}
 
 
@@ -72,7 +72,7 @@ TALKED = {DutyKind.CONSULTATION: "Ärende 1"}
         ),
         (facts("2026-09-01", wants_interim=False, **BUDGET), "✓–✓–●···", "Läs in bokföringen"),
         (
-            facts("2026-11-01", interim=Written(State.ADOPTED, DAY), **BUDGET),
+            facts("2026-11-01", interim=DocumentStatus(State.ADOPTED, DAY), **BUDGET),
             "✓–✓✓●···",
             "Läs in bokföringen",
         ),
@@ -94,16 +94,20 @@ TALKED = {DutyKind.CONSULTATION: "Ärende 1"}
     ],
 )
 def test_the_steps_follow_what_there_is(found, stepper, first):
-    every = domain.steps(found)
-    now = domain.current(every)
+    every = domain.build_steps(found)
+    now = domain.find_current_step(every)
     assert "".join(SIGNS[one.state] for one in every) == stepper
     assert (
-        next((one.label for one in (domain.wants(found, now.stage) if now else ())), None) == first
+        next(
+            (one.label for one in (domain.list_missing_items(found, now.stage) if now else ())),
+            None,
+        )
+        == first
     )
 
 
 def test_a_step_says_its_last_day_until_it_is_done():
-    dates = {one.label: one.date for one in domain.steps(facts("2026-02-01", **BUDGET))}
+    dates = {one.label: one.date for one in domain.build_steps(facts("2026-02-01", **BUDGET))}
     assert (dates["Budget"], dates["Delår"]) == ("20 nov 2025", "")
     assert dates["Årsredovisning"] == "senast 31 mars 2027"
 
@@ -119,7 +123,7 @@ def test_a_step_says_its_last_day_until_it_is_done():
 )
 def test_the_door_opens_on_the_year_that_has_something_to_do(today, last, wanted):
     years = [facts(today, year=2025, **last), facts(today, **BUDGET), facts(today, year=2027)]
-    assert domain.most_pressing(years, date.fromisoformat(today)) == wanted
+    assert domain.find_most_urgent_year(years, date.fromisoformat(today)) == wanted
 
 
 def test_only_what_is_not_begun_can_be_waived():
@@ -128,7 +132,7 @@ def test_only_what_is_not_begun_can_be_waived():
         Stage.CLOSING,
         Stage.REPORT,
     ]
-    assert domain.waived(begun) == [Stage.CONSULTATION]
+    assert domain.list_waived_stages(begun) == [Stage.CONSULTATION]
 
 
 def test_the_auditor_gets_every_account_as_it_is_booked():
@@ -139,9 +143,11 @@ def test_the_auditor_gets_every_account_as_it_is_booked():
 
 
 def test_a_budget_without_a_plan_wants_both_and_leaves_the_rest_to_a_begun_plan():
-    wanted = domain.wants(facts("2026-01-10", has_budget=True), Stage.BUDGET)
+    wanted = domain.list_missing_items(facts("2026-01-10", has_budget=True), Stage.BUDGET)
     assert [one.text for one in wanted] == [
         "Verksamhetsplanen är inte påbörjad.",
         "Budgeten för 2026 är inte fastställd.",
     ]
-    assert not list(domain.wants(facts("2026-01-10", has_budget=True, plan=DRAFT), Stage.BUDGET))
+    assert not list(
+        domain.list_missing_items(facts("2026-01-10", has_budget=True, plan=DRAFT), Stage.BUDGET)
+    )

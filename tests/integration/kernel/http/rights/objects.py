@@ -79,7 +79,7 @@ def add_missing_objects(session):
     freezing.unlock_minutes(session, actor=director, meeting=frozen, reason="Ett namn är fel")
     freezing.freeze_minutes(session, actor=director, meeting=frozen)
     session.execute(text("UPDATE pdf_export SET state = 'done', file_version_id = source_id"))
-    writing.begin(session, actor=director, kind=PaperKind.ANNUAL, year=YEAR)
+    writing.create_document(session, actor=director, kind=PaperKind.ANNUAL, year=YEAR)
     add = partial(insert_row, session)
     paragraph = session.execute(
         text(
