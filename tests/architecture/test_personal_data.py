@@ -5,8 +5,8 @@ from __future__ import annotations
 from sqlalchemy import Column
 
 from app.kernel.database.db import Base
-from app.site.personal_data.domain import ABOUT, LEFT, PARTS
-from app.site.personal_data.queries import pointed_at, way
+from app.site.personal_data.domain import ABOUT, EXCLUDED_TABLES, PARTS
+from app.site.personal_data.queries import find_join_path, find_referenced_key
 from app.site.retention.domain.kinds import KINDS
 
 # Rows that stand for a person: what points at them names somebody too.
@@ -16,7 +16,7 @@ HELD = [held for parts in PARTS.values() for held in parts]
 
 
 def names_somebody(column: Column[object]) -> bool:
-    key = pointed_at(column)
+    key = find_referenced_key(column)
     pointing = key is not None and key.table.name in IN_SOMEBODYS_PLACE
     return pointing or column.name in ADDRESSES
 
@@ -26,7 +26,7 @@ def test_every_column_that_names_a_person_is_in_the_copy_or_has_a_reason(app):
         (table.name, column.name)
         for table in Base.metadata.tables.values()
         for column in table.columns
-        if names_somebody(column) and table.name not in LEFT
+        if names_somebody(column) and table.name not in EXCLUDED_TABLES
     }
 
     missing = named - {(held.table, held.by) for held in HELD}
@@ -50,9 +50,9 @@ def test_the_copy_asks_for_what_there_is(app):
     for held in HELD:
         assert {held.by, *held.fields} <= set(tables[held.table].columns.keys()), held
         for name in held.about:
-            assert way(tables[held.table], tables[name])
+            assert find_join_path(tables[held.table], tables[name])
             assert ABOUT[name][0] in tables[name].columns
-    assert set(LEFT) <= set(tables)
+    assert set(EXCLUDED_TABLES) <= set(tables)
 
 
 def test_every_table_about_a_person_belongs_to_one_kind_of_record(app):

@@ -12,7 +12,7 @@ from app.association.register.models import Case
 from app.decisions.matters.models import DecisionFinding
 from app.decisions.public_minutes.models import PublishedVersion
 from app.funding.applications.models import Application
-from app.site.public.domain import place_of
+from app.site.public.domain import format_paragraph_slug
 
 Values = dict[str, Any]
 
@@ -21,11 +21,11 @@ def _decisions(session: Session) -> Iterator[Values]:
     """Yield each application's decision, and every § of the latest published minutes."""
     decided = select(Application).where(Application.decided_on.is_not(None))
     for one in session.scalars(decided.order_by(Application.id)):
-        yield {"day": one.decided_on, "place": place_of(one.paragraph_label)}
+        yield {"day": one.decided_on, "place": format_paragraph_slug(one.paragraph_label)}
     latest = select(PublishedVersion).order_by(PublishedVersion.meeting_on.desc()).limit(1)
     for version in session.scalars(latest):
         for paragraph in version.data["paragrafer"]:
-            yield {"day": version.meeting_on, "place": place_of(paragraph["nummer"])}
+            yield {"day": version.meeting_on, "place": format_paragraph_slug(paragraph["nummer"])}
 
 
 def _numbers(session: Session) -> Iterator[Values]:

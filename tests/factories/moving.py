@@ -49,7 +49,7 @@ def new_association(session: Session, password: str | None = None) -> User:
 
 def as_pasted(text: str) -> Source:
     """Read text as an import source pasted from Excel, Word or Outlook."""
-    return documents.read(documents.PASTED, text.encode())
+    return documents.read_source(documents.PASTED, text.encode())
 
 
 def bring(client: HtmlClient, *files: Path | tuple, kind="people", text="") -> Page:

@@ -53,7 +53,7 @@ def create_association(folder: Path, year_count: int) -> Flask:
     with bench.filling(app) as session:
         years.fill(session, years=year_count, until=clock.today())
     with app.app_context():
-        search.fill()
+        search.backfill()
     return app
 
 

@@ -154,7 +154,7 @@ def build_after_years(folder: Path, count: int) -> tuple[Flask, FlaskClient]:
     with bench.filling(app) as writing:
         years.fill(writing, years=count, until=clock.today())
     with app.app_context():
-        search.fill()
+        search.backfill()
     return app, client
 
 

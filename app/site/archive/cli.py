@@ -26,27 +26,28 @@ commands = AppGroup("archive", help="Export and verify archive packages.")
 )
 def export(year: int, out: Path, incomplete: bool) -> None:  # noqa: FBT001 -- click gives it so
     """Write the archive package for YEAR, creating missing PDFs first."""
-    made = services.prepare(year)
-    if made:
-        click.echo(f"Gjorde {made} arkivexemplar.")
+    pdf_count = services.generate_missing_pdfs(year)
+    if pdf_count:
+        click.echo(f"Gjorde {pdf_count} arkivexemplar.")
     try:
         with db.new_session(read_only=True) as session:
-            exported = services.export(session, year=year, out=out, incomplete=incomplete)
+            exported = services.export_package(session, year=year, out=out, incomplete=incomplete)
     except DomainError as error:
         raise click.ClickException(format_error(error)) from error
     with db.new_transaction() as session:
-        services.note_export(session, actor=None, exported=exported)
-    _print_exported(exported)
+        services.log_export(session, actor=None, exported=exported)
+    _print_export_summary(exported)
 
 
-def _print_exported(exported: services.Exported) -> None:
+def _print_export_summary(exported: services.ExportedPackage) -> None:
     package = exported.package
-    records = sum(len(one.records) for one in package.aggregations)
-    files = sum(1 for _ in package.files)
-    held = (
-        f"{pluralize(records, 'en handling', 'handlingar')} i {pluralize(files, 'en fil', 'filer')}"
+    record_count = sum(len(aggregation.records) for aggregation in package.aggregations)
+    file_count = sum(1 for _ in package.files)
+    contents = (
+        f"{pluralize(record_count, 'en handling', 'handlingar')} i "
+        f"{pluralize(file_count, 'en fil', 'filer')}"
     )
-    click.echo(f"{exported.path}: {held}, kontrollerat.")
+    click.echo(f"{exported.path}: {contents}, kontrollerat.")
     click.echo(f"Kontrollsummor: {exported.checksums}")
     for missing in package.missing:
         click.echo(f"Saknas: {missing}", err=True)
@@ -59,12 +60,14 @@ def verify(path: Path) -> None:
 
     PATH may also be the directory that packages were put in: each of them is verified.
     """
-    packages = services.packages_in(path)
-    found = [(one, fault) for one in packages for fault in services.verify_package(one)]
-    for one, fault in found:
-        click.echo(f"FEL {fault}" if len(packages) == 1 else f"FEL {one.name}: {fault}")
-    if found:
+    packages = services.list_package_dirs(path)
+    faults = [
+        (package, fault) for package in packages for fault in services.verify_package(package)
+    ]
+    for package, fault in faults:
+        click.echo(f"FEL {fault}" if len(packages) == 1 else f"FEL {package.name}: {fault}")
+    if faults:
         raise SystemExit(1)
     if len(packages) > 1:
-        click.echo(f"Kontrollerat: {', '.join(one.name for one in packages)}.")
+        click.echo(f"Kontrollerat: {', '.join(package.name for package in packages)}.")
     click.echo("Paketet följer sina scheman, och varje fil har sin kontrollsumma.")

@@ -118,44 +118,48 @@ class PackageFacts:
     @property
     def moment(self) -> str:
         """The creation time in XML format; the only thing that differs between exports."""
-        return written(self.made_at)
+        return format_xml_datetime(self.made_at)
 
     @property
     def months(self) -> dict[date, list[AggregationFacts]]:
         """Return the aggregations by the first day of their month, in order."""
-        found: dict[date, list[AggregationFacts]] = {}
-        for one in sorted(self.aggregations, key=lambda one: (one.held_on, one.folder)):
-            found.setdefault(one.held_on.replace(day=1), []).append(one)
-        return found
+        aggregations_by_month: dict[date, list[AggregationFacts]] = {}
+        for aggregation in sorted(
+            self.aggregations, key=lambda aggregation: (aggregation.held_on, aggregation.folder)
+        ):
+            aggregations_by_month.setdefault(aggregation.held_on.replace(day=1), []).append(
+                aggregation
+            )
+        return aggregations_by_month
 
 
-def written(moment: datetime) -> str:
+def format_xml_datetime(moment: datetime) -> str:
     """Format a UTC time for XML, to the second."""
     return f"{moment:%Y-%m-%dT%H:%M:%SZ}"
 
 
-def slug(text: str) -> str:
+def slugify(text: str) -> str:
     """Return a name that every file system can hold: "Sammanträde §§ 1–2" as "sammantrade-1-2"."""
-    plain = unicodedata.normalize("NFKD", text).encode("ascii", "ignore").decode().lower()
+    ascii_text = unicodedata.normalize("NFKD", text).encode("ascii", "ignore").decode().lower()
     # The dash of a span of §§ is no ASCII, and would join the numbers.
-    spaced = plain if "–" not in text else slug(text.replace("–", "-"))
-    return re.sub(r"[^a-z0-9]+", "-", spaced).strip("-")
+    dashed = ascii_text if "–" not in text else slugify(text.replace("–", "-"))
+    return re.sub(r"[^a-z0-9]+", "-", dashed).strip("-")
 
 
-def package_name(organisation_number: str, year: int, *, complete: bool = True) -> str:
+def format_package_name(organisation_number: str, year: int, *, complete: bool = True) -> str:
     """Return the package's name, which is also its folder: "arkiv-222000-0000-2016"."""
-    owner = slug(organisation_number) or "forbundet"
+    owner = slugify(organisation_number) or "forbundet"
     return f"arkiv-{owner}-{year}" + ("" if complete else "-ofullstandigt")
 
 
-def identifier_of(organisation_number: str, what: str) -> str:
+def compute_stable_uuid(organisation_number: str, key: str) -> str:
     """Compute a UUID for the association's key that is the same in every export."""
-    return str(uuid.uuid5(uuid.NAMESPACE_URL, f"klubba:{organisation_number}:{what}"))
+    return str(uuid.uuid5(uuid.NAMESPACE_URL, f"klubba:{organisation_number}:{key}"))
 
 
-def folder_of(held_on: date, name: str) -> str:
+def format_meeting_folder(held_on: date, name: str) -> str:
     """Return the folder of a meeting's documents: "data/2016-11/2016-11-18-styrelsen"."""
-    return f"data/{held_on:%Y-%m}/{held_on.isoformat()}-{slug(name)}"
+    return f"data/{held_on:%Y-%m}/{held_on.isoformat()}-{slugify(name)}"
 
 
 SENTENCES = {

@@ -15,9 +15,9 @@ from app.meetings.minutes.domain.terms import ATTESTED
 from app.meetings.minutes.models import MinutesVersion, Paragraph
 
 
-def attested_versions(session: Session, year: int) -> list[MinutesVersion]:
+def list_attested_versions(session: Session, year: int) -> list[MinutesVersion]:
     """List a year's fully signed minutes: per meeting, whole minutes before single §§."""
-    found = session.scalars(
+    versions = session.scalars(
         select(MinutesVersion)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
@@ -40,31 +40,38 @@ def attested_versions(session: Session, year: int) -> list[MinutesVersion]:
             selectinload(MinutesVersion.attestations),
         )
     ).all()
-    return [one for one in found if len(one.attestations) >= len(one.signers)]
+    return [version for version in versions if len(version.attestations) >= len(version.signers)]
 
 
-def marked_cases(session: Session, meeting_id: int) -> Sequence[Case]:
+def list_confidential_cases(session: Session, meeting_id: int) -> Sequence[Case]:
     """Return the cases of a meeting, its own or a §'s, that have a confidentiality mark."""
-    treated = select(Paragraph.case_id).where(
+    paragraph_case_ids = select(Paragraph.case_id).where(
         Paragraph.meeting_id == meeting_id, Paragraph.case_id.is_not(None)
     )
-    own = select(Meeting.case_id).where(Meeting.id == meeting_id)
+    meeting_case_id = select(Meeting.case_id).where(Meeting.id == meeting_id)
     return session.scalars(
         select(Case)
-        .where(Case.id.in_(treated) | Case.id.in_(own), Case.confidentiality_provision != "")
+        .where(
+            Case.id.in_(paragraph_case_ids) | Case.id.in_(meeting_case_id),
+            Case.confidentiality_provision != "",
+        )
         .order_by(Case.id)
     ).all()
 
 
-def years(session: Session) -> list[int]:
+def list_archivable_years(session: Session) -> list[int]:
     """Return the years that have attested minutes, the newest first."""
     year = extract("year", Meeting.held_on)
-    found = session.scalars(select(year).where(Meeting.state.in_(sorted(ATTESTED))).distinct())
-    earlier = session.scalars(select(extract("year", EarlierMinutes.held_on)).distinct())
-    return sorted({int(one) for one in (*found, *earlier)}, reverse=True)
+    attested_years = session.scalars(
+        select(year).where(Meeting.state.in_(sorted(ATTESTED))).distinct()
+    )
+    legacy_years = session.scalars(select(extract("year", EarlierMinutes.held_on)).distinct())
+    return sorted(
+        {int(archive_year) for archive_year in (*attested_years, *legacy_years)}, reverse=True
+    )
 
 
-def exports(session: Session) -> Sequence[AuditEntry]:
+def list_export_log_entries(session: Session) -> Sequence[AuditEntry]:
     """List the audit log entries of exported packages, newest first."""
     return session.scalars(
         select(AuditEntry)

@@ -17,8 +17,8 @@ from app.site.archive import domain, queries
 
 pages = Blueprint("archive", __name__, url_prefix="/arkiv")
 
-_LATE = timedelta(days=2)
-_GROUP = 8  # letters of a SHA-256 that are read together
+_MAX_CHECK_AGE = timedelta(days=2)
+_DIGEST_GROUP_LENGTH = 8  # letters of a SHA-256 that are read together
 
 
 @pages.get("")
@@ -30,27 +30,27 @@ def index() -> ViewResponse:
     return render_template(
         "site/archive/index.html",
         check=check,
-        late=check is None or clock.now() - check.checked_at > _LATE,
+        late=check is None or clock.now() - check.checked_at > _MAX_CHECK_AGE,
         head=head,
-        groups=wrap(head.sha256, _GROUP) if head else [],
-        packages=queries.exports(session),
-        years=queries.years(session),
+        groups=wrap(head.sha256, _DIGEST_GROUP_LENGTH) if head else [],
+        packages=queries.list_export_log_entries(session),
+        years=queries.list_archivable_years(session),
     )
 
 
-def trust_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
+def list_verification_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """List one overdue task if the last verification of the audit chain found faults."""
     if not actor.may(domain.MEND):
         return []
-    last = audit_chain.get_last_check(session)
-    if last is None or not last.findings:
+    last_check = audit_chain.get_last_check(session)
+    if last_check is None or not last_check.findings:
         return []
-    fault = pluralize(len(last.findings), "ett fel", "fel")
+    fault_count_text = pluralize(len(last_check.findings), "ett fel", "fel")
     # This should never happen, so the task is overdue from the day the fault is found.
-    due = clock.local_date(last.checked_at) - timedelta(days=1)
+    due = clock.local_date(last_check.checked_at) - timedelta(days=1)
     return [
         Task(
-            f"Utred kontrollen av handlingar och logg, som visade {fault}",
+            f"Utred kontrollen av handlingar och logg, som visade {fault_count_text}",
             url_for("archive.index"),
             due,
             "något är ändrat utanför systemet",

@@ -11,7 +11,7 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.cli.add_command(cli.commands)
-    hooks.tasks.subscribe(routes.trust_tasks)
+    hooks.tasks.subscribe(routes.list_verification_tasks)
     menu.add_item(
         app,
         "Diarium",

@@ -13,12 +13,12 @@ from app.kernel.core.hooks import Task
 from app.kernel.core.money import NBSP
 
 _WHOLE, _BEGINNING = 8, 5  # tasks of one kind: shown whole up to so many, else only the first
-_NUMBER = re.compile(r"\d+")
-_MEETING = re.compile(r"/sammantraden/(\d{4}-\d\d-\d\d[^/?#]*)")
+_NUMBER_PATTERN = re.compile(r"\d+")
+_MEETING_URL_PATTERN = re.compile(r"/sammantraden/(\d{4}-\d\d-\d\d[^/?#]*)")
 
 
 @dataclass(frozen=True, slots=True)
-class Happening:
+class Activity:
     """An action by another user; ``meeting_on`` is set if it concerned a meeting."""
 
     at: datetime
@@ -28,9 +28,9 @@ class Happening:
     about: str = ""  # the name of an application or an initiative
 
 
-def once(rows: Iterable[Happening], *, limit: int) -> list[Happening]:
+def deduplicate_activities(rows: Iterable[Activity], *, limit: int) -> list[Activity]:
     """Keep the newest of each repeated activity, at most ``limit`` rows."""
-    unique: dict[tuple[str, str, str], Happening] = {}
+    unique: dict[tuple[str, str, str], Activity] = {}
     for row in rows:
         meeting = date_slug(row.meeting_on) if row.meeting_on else row.about
         unique.setdefault((row.who, row.sentence, meeting), row)
@@ -42,50 +42,52 @@ def once(rows: Iterable[Happening], *, limit: int) -> list[Happening]:
 
 
 @dataclass(frozen=True, slots=True)
-class More:
+class OmittedTasks:
     """Hidden tasks of one kind: their common prefix and their count."""
 
     beginning: str
     number: int
 
 
-def taken_in(tasks: Sequence[Task]) -> tuple[list[Task], list[More]]:
+def collapse_similar_tasks(tasks: Sequence[Task]) -> tuple[list[Task], list[OmittedTasks]]:
     """Split tasks into those to show, in order, and summaries of the long runs omitted.
 
     Tasks are of one kind if they start with the same word and link to the same sort of page.
     """
-    kinds: dict[tuple[str, str], list[Task]] = {}
+    tasks_by_kind: dict[tuple[str, str], list[Task]] = {}
     for task in tasks:
-        kind = task.text.partition(" ")[0], _NUMBER.sub("", task.href)
-        kinds.setdefault(kind, []).append(task)
-    more, left_out = [], set[int]()
-    for alike in kinds.values():
-        if len(alike) > _WHOLE:
-            more.append(More(_beginning(alike), len(alike) - _BEGINNING))
-            left_out.update(map(id, alike[_BEGINNING:]))
-    return [task for task in tasks if id(task) not in left_out], more
+        kind = task.text.partition(" ")[0], _NUMBER_PATTERN.sub("", task.href)
+        tasks_by_kind.setdefault(kind, []).append(task)
+    omitted, omitted_ids = [], set[int]()
+    for similar_tasks in tasks_by_kind.values():
+        if len(similar_tasks) > _WHOLE:
+            omitted.append(
+                OmittedTasks(_compute_common_prefix(similar_tasks), len(similar_tasks) - _BEGINNING)
+            )
+            omitted_ids.update(map(id, similar_tasks[_BEGINNING:]))
+    return [task for task in tasks if id(task) not in omitted_ids], omitted
 
 
-def _beginning(tasks: Sequence[Task]) -> str:
+def _compute_common_prefix(tasks: Sequence[Task]) -> str:
     """Return the words that every task begins with."""
     texts = [task.text.split() for task in tasks]
     pairs = takewhile(lambda pair: pair[0] == pair[1], zip(min(texts), max(texts), strict=False))
     return " ".join(word for word, _ in pairs)
 
 
-def meeting_of(task: Task) -> str:
+def parse_meeting_slug(task: Task) -> str:
     """Return the meeting slug in a task's URL, or an empty string."""
-    found = _MEETING.search(task.href)
-    return found[1] if found else ""
+    match = _MEETING_URL_PATTERN.search(task.href)
+    return match[1] if match else ""
 
 
-def of_several_bodies(tasks: Iterable[Task]) -> set[str]:
+def list_slugs_needing_body_name(tasks: Iterable[Task]) -> set[str]:
     """Return the tasks' meeting slugs if any is of a body other than the board."""
-    meetings = {meeting_of(task) for task in tasks} - {""}
-    return meetings if any(re.search("[a-z]", one) for one in meetings) else set()
+    slugs = {parse_meeting_slug(task) for task in tasks} - {""}
+    return slugs if any(re.search("[a-z]", slug) for slug in slugs) else set()
 
 
-class When(StrEnum):
+class TaskGroup(StrEnum):
     """The groups of the to-do list, in display order."""
 
     LATE = "Försenat"
@@ -95,29 +97,35 @@ class When(StrEnum):
     ANY_TIME = "Utan sista datum"
 
 
-def when(task: Task, today: date, meeting: date | None) -> When:
+def classify_task(task: Task, today: date, next_meeting_on: date | None) -> TaskGroup:
     """Return the task's to-do group; ``next_meeting_on`` is the next meeting after today."""
     if task.is_overdue(today):
-        return When.LATE
-    if meeting and (task.due == meeting or meeting_of(task) == date_slug(meeting)):
-        return When.MEETING
+        return TaskGroup.LATE
+    if next_meeting_on and (
+        task.due == next_meeting_on or parse_meeting_slug(task) == date_slug(next_meeting_on)
+    ):
+        return TaskGroup.MEETING
     if task.due is None:  # only what has no last day can wait for when it suits
-        return When.ANY_TIME
+        return TaskGroup.ANY_TIME
     next_sunday = today + timedelta(days=13 - today.weekday())
-    return When.SOON if task.due <= next_sunday else When.LATER
+    return TaskGroup.SOON if task.due <= next_sunday else TaskGroup.LATER
 
 
-def later_day(task: Task, today: date, meeting: date | None) -> date:
+def compute_sort_date(task: Task, today: date, next_meeting_on: date | None) -> date:
     """Return the due date for sorting "Längre fram"; other groups keep own tasks first."""
-    return task.due if task.due and when(task, today, meeting) is When.LATER else date.min
+    return (
+        task.due
+        if task.due and classify_task(task, today, next_meeting_on) is TaskGroup.LATER
+        else date.min
+    )
 
 
-def waits_for_others(task: Task, today: date) -> bool:
+def is_waiting_for_others(task: Task, today: date) -> bool:
     """Say whether the task is someone else's and not yet overdue (then it needs a reminder)."""
     return task.others and not task.is_overdue(today)
 
 
-def spaced(number: int) -> str:
+def format_thousands(number: int) -> str:
     """Format a number the Swedish way, "4 000", with non-breaking spaces."""
     return f"{number:,}".replace(",", NBSP)
 

@@ -41,13 +41,13 @@ from app.meetings.agenda.domain import NOT_OVER, MeetingEvent, MeetingState
 from app.meetings.agenda.models import Meeting
 from app.reporting.annual_report.domain import KIND_LABELS
 from app.reporting.annual_report.models import YearDocument, YearSection
-from app.site.dashboard.domain import Happening
+from app.site.dashboard.domain import Activity
 
-_COMING = 3
-_READ = 200  # rows, before the same thing done over and over becomes one
+_MAX_UPCOMING_MEETINGS = 3
+_MAX_LOG_ROWS = 200  # rows, before the same thing done over and over becomes one
 
 # What those in a body want to know of its meetings; drafts and logins are nobody else's business.
-_TOLD = [
+_MEMBER_VISIBLE_ACTIONS = [
     f"meeting.{event}"
     for event in (
         MeetingEvent.SUMMON,
@@ -57,7 +57,7 @@ _TOLD = [
         MeetingEvent.POST,
     )
 ]
-_UNTOLD = (
+_HIDDEN_ACTIONS = (
     "accounts.login",
     "accounts.logout",
     "accounts.change_password",
@@ -67,19 +67,24 @@ _UNTOLD = (
 )
 
 
-def sees_everything(actor: Actor) -> bool:
+def is_office_or_auditor(actor: Actor) -> bool:
     return is_office(actor, None) or is_auditor(actor, None)
 
 
-def own_bodies(actor: Actor) -> list[int]:
+def list_own_body_ids(actor: Actor) -> list[int]:
     """Return the bodies whose meetings the person goes to."""
-    return sorted({body for role, body in actor.seats if body is not None and role in BOARD_ROLES})
+    return sorted(
+        {body_id for role, body_id in actor.seats if body_id is not None and role in BOARD_ROLES}
+    )
 
 
-def coming_meetings(session: Session, actor: Actor, today: date) -> Sequence[Meeting]:
+def list_upcoming_meetings(session: Session, actor: Actor, today: date) -> Sequence[Meeting]:
     """Return the next meetings that concern the person, today's included until it is over."""
     statement = _select_coming_meetings(
-        sees_everything(actor), actor.coming_seats, today=today, body_ids=own_bodies(actor)
+        is_office_or_auditor(actor),
+        actor.coming_seats,
+        today=today,
+        body_ids=list_own_body_ids(actor),
     )
     return db.execute(session, statement).scalars().all()
 
@@ -111,11 +116,11 @@ def _select_coming_meetings(
         )
         .options(joinedload(Meeting.body))
         .order_by(Meeting.held_on, Meeting.starts_at, Meeting.id)
-        .limit(_COMING)
+        .limit(_MAX_UPCOMING_MEETINGS)
     )
 
 
-class Progress(NamedTuple):
+class SetupProgress(NamedTuple):
     """Which of its first steps a new association has done."""
 
     people: bool
@@ -130,10 +135,10 @@ class Progress(NamedTuple):
     group_seated: bool
 
 
-_FEWEST = 3  # in a board
+_MIN_BOARD_SIZE = 3  # in a board
 
 
-def read_progress(session: Session, today: date) -> Progress:
+def load_setup_progress(session: Session, today: date) -> SetupProgress:
     board = (
         select(Seat.person_id)
         .join(Body, Body.id == Seat.body_id)
@@ -153,10 +158,10 @@ def read_progress(session: Session, today: date) -> Progress:
         exists().where(Meeting.state.not_in((*NOT_OVER, MeetingState.CANCELLED))),
     )
     statement = select(
-        (seat_count >= _FEWEST).label("people"),
+        (seat_count >= _MIN_BOARD_SIZE).label("people"),
         exists().where(Association.postal_address != "").label("letterhead"),
         exists().where(Meeting.id.is_not(None)).label("meeting"),
-        (login_count >= _FEWEST).label("logins"),
+        (login_count >= _MIN_BOARD_SIZE).label("logins"),
         exists().where(OutboxMessage.sent_at.is_not(None)).label("mail"),
         has_numbers.label("numbers"),
         exists().where(Stationery.file_version_id.is_not(None)).label("look"),
@@ -164,14 +169,14 @@ def read_progress(session: Session, today: date) -> Progress:
         group.with_only_columns(Body.name).label("group_name"),
         exists().where(Seat.body_id.in_(groups)).label("group_seated"),
     )
-    return db.fetch_all(session, Progress, statement)[0]
+    return db.fetch_all(session, SetupProgress, statement)[0]
 
 
-def bodies(session: Session, addresses: set[str]) -> dict[str, str]:
+def map_body_names_by_slug(session: Session, slugs: set[str]) -> dict[str, str]:
     """Map each meeting slug to the name of the body that meets."""
-    if not addresses:
+    if not slugs:
         return {}
-    days = [MeetingDate.from_slug(one) for one in sorted(addresses)]
+    days = [MeetingDate.from_slug(slug) for slug in sorted(slugs)]
     rows = session.execute(
         select(Meeting.day, Body.name)
         .join(Body, Body.id == Meeting.body_id)
@@ -180,15 +185,15 @@ def bodies(session: Session, addresses: set[str]) -> dict[str, str]:
     return {day.slug: name for day, name in rows}
 
 
-def _about(model: Any) -> ColumnElement[bool]:
+def _is_log_entry_about(model: Any) -> ColumnElement[bool]:
     return and_(AuditEntry.subject_type == model.__tablename__, AuditEntry.subject_id == model.id)
 
 
-def _of_the_year() -> list[Any]:
+def _build_annual_name_subqueries() -> list[Any]:
     """Build subqueries that name the budget, report or similar that a log entry is about."""
     later = aliased(AuditEntry)
     # SQLite gives a removed row's id to the next one.
-    gone = (
+    is_deleted = (
         exists()
         .where(
             later.subject_type == AuditEntry.subject_type,
@@ -198,9 +203,14 @@ def _of_the_year() -> list[Any]:
         )
         .correlate(AuditEntry)
     )
-    kind = case(*((YearDocument.kind == one, f"{words} ") for one, words in KIND_LABELS.items()))
+    kind = case(
+        *(
+            (YearDocument.kind == document_kind, f"{words} ")
+            for document_kind, words in KIND_LABELS.items()
+        )
+    )
     title = select(kind + cast(YearDocument.year, String))
-    named = {
+    name_queries = {
         YearDocument: title,
         YearSection: title.join_from(YearDocument, YearSection),
         BudgetYear: select("Budget " + cast(BudgetYear.year, String)),
@@ -208,44 +218,52 @@ def _of_the_year() -> list[Any]:
         ContributionYear: select("Medlemsbidrag " + cast(ContributionYear.year, String)),
         Book: select(Book.filename),
     }
-    return [name.where(_about(model), ~gone).scalar_subquery() for model, name in named.items()]
+    return [
+        name.where(_is_log_entry_about(model), ~is_deleted).scalar_subquery()
+        for model, name in name_queries.items()
+    ]
 
 
-def _logged(*more: Any) -> Select[*tuple[Any, ...]]:
-    sent = Application.submitted_at.is_not(None)
+def _select_activities(*extra_name_columns: Any) -> Select[*tuple[Any, ...]]:
+    is_submitted = Application.submitted_at.is_not(None)
     return select(
         AuditEntry.at,
         AuditEntry.actor_name.label("who"),
         AuditEntry.sentence,
         Meeting.day.label("meeting_on"),
         func.coalesce(
-            select(Application.name).where(_about(Application), sent).scalar_subquery(),
-            select(Initiative.name).where(_about(Initiative)).scalar_subquery(),
+            select(Application.name)
+            .where(_is_log_entry_about(Application), is_submitted)
+            .scalar_subquery(),
+            select(Initiative.name).where(_is_log_entry_about(Initiative)).scalar_subquery(),
             select(Initiative.name)
             .join(ProgressReport, ProgressReport.initiative_id == Initiative.id)
-            .where(_about(ProgressReport))
+            .where(_is_log_entry_about(ProgressReport))
             .scalar_subquery(),
             select(Initiative.name + ", rekvisition " + cast(PaymentRequest.number, String))
             .join(PaymentRequest, PaymentRequest.initiative_id == Initiative.id)
-            .where(_about(PaymentRequest))
+            .where(_is_log_entry_about(PaymentRequest))
             .scalar_subquery(),
-            select(Case.number).where(_about(Case)).scalar_subquery(),
-            *more,
+            select(Case.number).where(_is_log_entry_about(Case)).scalar_subquery(),
+            *extra_name_columns,
             "",
         ).label("about"),
-    ).outerjoin(Meeting, _about(Meeting))
+    ).outerjoin(Meeting, _is_log_entry_about(Meeting))
 
 
-def happenings(session: Session, actor: Actor, since: datetime) -> list[Happening]:
+def list_recent_activities(session: Session, actor: Actor, since: datetime) -> list[Activity]:
     """List other users' actions since a time that the actor may see, newest first."""
-    statement = _select_happenings(
-        sees_everything(actor), since=since, user_id=actor.user_id, body_ids=own_bodies(actor)
+    statement = _select_recent_activities(
+        is_office_or_auditor(actor),
+        since=since,
+        user_id=actor.user_id,
+        body_ids=list_own_body_ids(actor),
     )
-    return db.fetch_all(session, Happening, statement)
+    return db.fetch_all(session, Activity, statement)
 
 
 @db.prepared
-def _select_happenings(
+def _select_recent_activities(
     everything: bool,  # noqa: FBT001 -- its shape
     /,
     *,
@@ -254,12 +272,12 @@ def _select_happenings(
     body_ids: list[int],
 ) -> db.Statement:
     is_visible = (
-        AuditEntry.action.not_in(_UNTOLD)
+        AuditEntry.action.not_in(_HIDDEN_ACTIONS)
         if everything
-        else and_(AuditEntry.action.in_(_TOLD), Meeting.body_id.in_(body_ids))
+        else and_(AuditEntry.action.in_(_MEMBER_VISIBLE_ACTIONS), Meeting.body_id.in_(body_ids))
     )
     return (
-        _logged()
+        _select_activities()
         .where(
             AuditEntry.at > since,
             AuditEntry.user_id != user_id,  # what follows by itself stands in the log alone
@@ -267,12 +285,14 @@ def _select_happenings(
         )
         # By time, which has an index: by number, the whole log would be gone through.
         .order_by(AuditEntry.at.desc(), AuditEntry.id.desc())
-        .limit(_READ)
+        .limit(_MAX_LOG_ROWS)
     )
 
 
-def log(session: Session, year: int) -> list[Happening]:
+def list_year_activities(session: Session, year: int) -> list[Activity]:
     """List all logged actions of a year, oldest first (rule O4)."""
-    told = AuditEntry.action.not_in(_UNTOLD)
-    statement = _logged(*_of_the_year()).where(*audit_log.in_year(year), told)
-    return db.fetch_all(session, Happening, statement.order_by(AuditEntry.at, AuditEntry.id))
+    is_visible = AuditEntry.action.not_in(_HIDDEN_ACTIONS)
+    statement = _select_activities(*_build_annual_name_subqueries()).where(
+        *audit_log.in_year(year), is_visible
+    )
+    return db.fetch_all(session, Activity, statement.order_by(AuditEntry.at, AuditEntry.id))

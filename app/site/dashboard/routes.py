@@ -39,9 +39,9 @@ if TYPE_CHECKING:
 
 pages = Blueprint("overview", __name__)
 
-_FEW = 5
-_FIRST = 3  # things that come before all else, each on a card of its own
-_PAGE = 50
+_MAX_RECENT_ACTIVITIES = 5
+_MAX_FEATURED_TASKS = 3  # things that come before all else, each on a card of its own
+_PAGE_SIZE = 50
 _WEEK = timedelta(days=7)
 
 
@@ -51,45 +51,57 @@ def index() -> ViewResponse:
     """Show today's meeting, what the person has to do by when, and what others have done."""
     session, actor, day = db.session(), require_actor(), clock.today()
     uses_meetings = Feature.MEETINGS not in organisation.get_hidden_features(session)
-    meetings = queries.coming_meetings(session, actor, day) if uses_meetings else []
-    today = [one for one in meetings if one.held_on <= day]
-    meetings = meetings[len(today) :]
-    coming = meetings[0].day if meetings else None
-    found = _tasks()
-    everything = queries.sees_everything(actor)
-    first = [task for task in found if task.act][:_FIRST]
-    own = [task for task in found if task not in first and not domain.waits_for_others(task, day)]
-    own.sort(key=lambda task: domain.later_day(task, day, coming))
-    some, more = domain.taken_in(own)
-    numbers = Counter(domain.when(task, day, coming) for task in own)
-    groups: dict[domain.When, list[dict[str, Any]]] = {when: [] for when in domain.When}
-    shown = _shown(session, [*first, *some])
-    for task, row in zip(some, shown[len(first) :], strict=True):
-        groups[domain.when(task, day, coming)].append(row)
-    since, happenings = _happenings(limit=_FEW)
+    meetings = queries.list_upcoming_meetings(session, actor, day) if uses_meetings else []
+    todays_meetings = [meeting for meeting in meetings if meeting.held_on <= day]
+    meetings = meetings[len(todays_meetings) :]
+    next_meeting_on = meetings[0].day if meetings else None
+    all_tasks = _list_actor_tasks()
+    everything = queries.is_office_or_auditor(actor)
+    featured_tasks = [task for task in all_tasks if task.act][:_MAX_FEATURED_TASKS]
+    own_tasks = [
+        task
+        for task in all_tasks
+        if task not in featured_tasks and not domain.is_waiting_for_others(task, day)
+    ]
+    own_tasks.sort(key=lambda task: domain.compute_sort_date(task, day, next_meeting_on))
+    visible_tasks, omitted = domain.collapse_similar_tasks(own_tasks)
+    counts_by_group = Counter(
+        domain.classify_task(task, day, next_meeting_on) for task in own_tasks
+    )
+    groups: dict[domain.TaskGroup, list[dict[str, Any]]] = {group: [] for group in domain.TaskGroup}
+    task_rows = _build_task_rows(session, [*featured_tasks, *visible_tasks])
+    for task, row in zip(visible_tasks, task_rows[len(featured_tasks) :], strict=True):
+        groups[domain.classify_task(task, day, next_meeting_on)].append(row)
+    since, activities = _load_recent_activities(limit=_MAX_RECENT_ACTIVITIES)
     return render_template(
         "site/dashboard/index.html",
-        stopped=heartbeat.current_failures(session) if _looks_after() else [],
-        faults=startup.find_problems(settings()) if _looks_after() else [],
-        looks_after=_looks_after(),
-        steps=_first_steps(session) if actor.may(MANAGE_ASSOCIATION) else [],
+        stopped=heartbeat.current_failures(session) if _can_check_installation() else [],
+        faults=startup.find_problems(settings()) if _can_check_installation() else [],
+        looks_after=_can_check_installation(),
+        steps=_list_first_steps(session) if actor.may(MANAGE_ASSOCIATION) else [],
         groups=[
-            (_heading(when, coming), domain.spaced(numbers[when]), rows)
-            for when, rows in groups.items()
+            (
+                _format_group_heading(group, next_meeting_on),
+                domain.format_thousands(counts_by_group[group]),
+                rows,
+            )
+            for group, rows in groups.items()
             if rows
         ],
-        more=[_more(one) for one in more],
-        first=list(zip(shown, first, strict=False)),
-        waiting=len(found) - len(first) - len(own),
+        more=[_build_more_link(omitted_group) for omitted_group in omitted],
+        first=list(zip(task_rows, featured_tasks, strict=False)),
+        waiting=len(all_tasks) - len(featured_tasks) - len(own_tasks),
         date=day,
-        today=today if everything else [],
+        today=todays_meetings if everything else [],
         meetings=meetings,
         may_open_meetings=require_actor().may(PLAN_MEETINGS),
         uses_meetings=uses_meetings,
-        cards=[] if everything else _cards(session, actor, [*today, *meetings], day),
+        cards=[]
+        if everything
+        else _build_meeting_cards(session, actor, [*todays_meetings, *meetings], day),
         words=STATE_WORDS,
         since=since,
-        happenings=happenings,
+        happenings=activities,
         everything=everything,
         follows=actor.may(domain.FOLLOW_OTHERS),
         seated=bool(actor.seats),
@@ -97,23 +109,23 @@ def index() -> ViewResponse:
     )
 
 
-def _first_steps(session: Session) -> list[dict[str, Any]]:
+def _list_first_steps(session: Session) -> list[dict[str, Any]]:
     """List a new association's setup steps, until all are done or dismissed."""
     head = organisation.find_page_head(session)
     if head is None or not head.shows_first_steps:
         return []
-    progress = queries.read_progress(session, clock.today())
-    board = url_for("association.newcomer", body_id=organisation.get_board(session).id)
+    progress = queries.load_setup_progress(session, clock.today())
+    board_url = url_for("association.newcomer", body_id=organisation.get_board(session).id)
     steps = [
         (
             "Importera styrelsen, protokollen och diariet",
             url_for("moving_in.index"),
             progress.people,
         ),
-        ("Eller registrera ledamöter och ersättare en i taget", board, progress.people),
+        ("Eller registrera ledamöter och ersättare en i taget", board_url, progress.people),
     ]
     if head.uses(Feature.APPLICATIONS):
-        steps.append(_group_step(progress))
+        steps.append(_build_preparatory_group_step(progress))
     steps += [
         ("Fyll i adressen som ska stå i breven", url_for("association.edit"), progress.letterhead),
         (
@@ -143,7 +155,7 @@ def _first_steps(session: Session) -> list[dict[str, Any]]:
     ]
 
 
-def _group_step(progress: queries.Progress) -> tuple[str, str, bool]:
+def _build_preparatory_group_step(progress: queries.SetupProgress) -> tuple[str, str, bool]:
     if progress.group_id is None:
         return "Skapa gruppen som bereder ansökningar", url_for("association.features"), False
     href = url_for("association.newcomer", body_id=progress.group_id)
@@ -159,7 +171,7 @@ def hide_first_steps() -> ViewResponse:
     return redirect_to("overview.index")
 
 
-class Card(NamedTuple):
+class MeetingCard(NamedTuple):
     """An upcoming meeting on a member's dashboard, with the member's own status."""
 
     meeting: Meeting
@@ -169,23 +181,26 @@ class Card(NamedTuple):
     leads: bool  # it goes on or is about to, and this person leads it
 
 
-def _cards(session: Session, actor: Actor, meetings: Sequence[Meeting], day: date) -> list[Card]:
-    asked = {
+def _build_meeting_cards(
+    session: Session, actor: Actor, meetings: Sequence[Meeting], day: date
+) -> list[MeetingCard]:
+    answers_by_meeting_id = {
         row.meeting_id: replying.describe_answer(row.answer)
         for row in list_upcoming_replies(session, day)
         if row.person_id == actor.person_id
     }
     return [
-        Card(
-            one,
-            one.held_on <= day,
-            asked.get(one.id, ("", "")),
-            reader.get_reading_status(session, one, actor.person_id)
-            if actor.may(READ_AGENDA, one) and one.state not in UNSENT
+        MeetingCard(
+            meeting,
+            meeting.held_on <= day,
+            answers_by_meeting_id.get(meeting.id, ("", "")),
+            reader.get_reading_status(session, meeting, actor.person_id)
+            if actor.may(READ_AGENDA, meeting) and meeting.state not in UNSENT
             else None,
-            journey.can_be_led(one.state, one.held_on, day) and actor.may(WRITE_MINUTES, one),
+            journey.can_be_led(meeting.state, meeting.held_on, day)
+            and actor.may(WRITE_MINUTES, meeting),
         )
-        for one in meetings
+        for meeting in meetings
     ]
 
 
@@ -194,25 +209,27 @@ def _cards(session: Session, actor: Actor, meetings: Sequence[Meeting], day: dat
 def todo() -> ViewResponse:
     """Show all tasks, paginated, or those starting with the query parameter "som"."""
     beginning = request.args.get("som", "")
-    return _page_of_tasks([task for task in _tasks() if task.text.startswith(beginning)], beginning)
+    return _render_task_page(
+        [task for task in _list_actor_tasks() if task.text.startswith(beginning)], beginning
+    )
 
 
 @pages.get("/oversikt/vantar-pa-andra")
 @requires(domain.REMIND_OTHERS)
 def waiting() -> ViewResponse:
     """Show the tasks that are waiting for other people."""
-    return _page_of_tasks([task for task in _tasks() if task.others], waiting=True)
+    return _render_task_page([task for task in _list_actor_tasks() if task.others], waiting=True)
 
 
 @pages.get("/oversikt/nytt")
 @requires(domain.FOLLOW_OTHERS)
 def news() -> ViewResponse:
     """Show other users' actions since the user's previous login."""
-    since, happenings = _happenings(limit=_PAGE)
+    since, activities = _load_recent_activities(limit=_PAGE_SIZE)
     year = clock.today().year
     years = (year, year - 1) if require_actor().may(domain.READ_LOG) else ()
     return render_template(
-        "site/dashboard/news.html", since=since, happenings=happenings, years=years
+        "site/dashboard/news.html", since=since, happenings=activities, years=years
     )
 
 
@@ -222,43 +239,49 @@ def log(year: int) -> ViewResponse:
     """Download a year's audit log as an Excel file."""
     rows = (
         (
-            f"{one.at.astimezone(clock.STOCKHOLM):%Y-%m-%d %H:%M:%S}",
-            one.who,
-            one.sentence,
-            f"Sammanträdet {one.meeting_on}" if one.meeting_on else one.about,
+            f"{activity.at.astimezone(clock.STOCKHOLM):%Y-%m-%d %H:%M:%S}",
+            activity.who,
+            activity.sentence,
+            f"Sammanträdet {activity.meeting_on}" if activity.meeting_on else activity.about,
         )
-        for one in queries.log(db.session(), year)
+        for activity in queries.list_year_activities(db.session(), year)
     )
     title = f"Logg {year}"
     content = to_xlsx(title, ("När", "Vem", "Vad", "Gäller"), rows, made_on=clock.today())
     return download_xlsx(content, title)
 
 
-def _page_of_tasks(
-    found: list[Task], beginning: str = "", *, waiting: bool = False
+def _render_task_page(
+    all_tasks: list[Task], prefix: str = "", *, waiting: bool = False
 ) -> ViewResponse:
     page = max(1, request.args.get("sida", 1, type=int))
     return render_template(
         "site/dashboard/todo.html",
-        tasks=_shown(db.session(), found[(page - 1) * _PAGE : page * _PAGE]),
-        number=domain.spaced(len(found)),
-        beginning=beginning,
+        tasks=_build_task_rows(
+            db.session(), all_tasks[(page - 1) * _PAGE_SIZE : page * _PAGE_SIZE]
+        ),
+        number=domain.format_thousands(len(all_tasks)),
+        beginning=prefix,
         waiting=waiting,
         page=page,
-        pages=max(1, math.ceil(len(found) / _PAGE)),
+        pages=max(1, math.ceil(len(all_tasks) / _PAGE_SIZE)),
     )
 
 
-def _happenings(limit: int) -> tuple[datetime | None, list[domain.Happening]]:
+def _load_recent_activities(limit: int) -> tuple[datetime | None, list[domain.Activity]]:
     """Return the user's previous login time and other users' actions since then."""
     session, actor = db.session(), require_actor()
     since = accounts.find_previous_login_time(session, actor.user_id)
-    rows = queries.happenings(session, actor, since or clock.now() - _WEEK)
-    return since, domain.once(rows, limit=limit)
+    rows = queries.list_recent_activities(session, actor, since or clock.now() - _WEEK)
+    return since, domain.deduplicate_activities(rows, limit=limit)
 
 
-def _heading(when: domain.When, coming: date | None) -> str:
-    return f"{when} {ui.day_and_month(coming)}" if when is domain.When.MEETING else when
+def _format_group_heading(group: domain.TaskGroup, next_meeting_on: date | None) -> str:
+    return (
+        f"{group} {ui.day_and_month(next_meeting_on)}"
+        if group is domain.TaskGroup.MEETING
+        else group
+    )
 
 
 @pages.get("/oversikt/kontroll")
@@ -278,42 +301,47 @@ def look_now() -> ViewResponse:
     return redirect_to("overview.installation")
 
 
-def _looks_after() -> bool:
+def _can_check_installation() -> bool:
     return require_actor().may(domain.CHECK_INSTALLATION)
 
 
-def _tasks() -> list[Task]:
+def _list_actor_tasks() -> list[Task]:
     session, actor, today = db.session(), require_actor(), clock.today()
     subscribers = filter_shown(tasks, organisation.get_hidden_features(session))
-    answers = [list_tasks(session, actor, today) for list_tasks in subscribers]
-    return sort_tasks([task for answer in answers for task in answer])
+    task_lists = [list_tasks(session, actor, today) for list_tasks in subscribers]
+    return sort_tasks([task for task_list in task_lists for task in task_list])
 
 
-def _more(more: domain.More) -> dict[str, str]:
+def _build_more_link(omitted: domain.OmittedTasks) -> dict[str, str]:
     return {
-        "href": url_for("overview.todo", som=more.beginning),
-        "text": f"{more.beginning.rstrip(':')} …",
-        "note": f"{domain.spaced(more.number)} till",
+        "href": url_for("overview.todo", som=omitted.beginning),
+        "text": f"{omitted.beginning.rstrip(':')} …",
+        "note": f"{domain.format_thousands(omitted.number)} till",
     }
 
 
-def _shown(session: Session, found: list[Task]) -> list[dict[str, Any]]:
+def _build_task_rows(session: Session, listed_tasks: list[Task]) -> list[dict[str, Any]]:
     """Build display rows for tasks, naming the body if they concern several bodies."""
-    bodies = queries.bodies(session, domain.of_several_bodies(found))
-    return [_task(task, bodies.get(domain.meeting_of(task), "")) for task in found]
+    body_names = queries.map_body_names_by_slug(
+        session, domain.list_slugs_needing_body_name(listed_tasks)
+    )
+    return [
+        _build_task_row(task, body_names.get(domain.parse_meeting_slug(task), ""))
+        for task in listed_tasks
+    ]
 
 
-def _task(task: Task, body: str) -> dict[str, Any]:
+def _build_task_row(task: Task, body_name: str) -> dict[str, Any]:
     return {
         "text": task.text,
         "href": task.href,
-        "due": _near(task.due, clock.today()) if task.due else "",
+        "due": _format_relative_day(task.due, clock.today()) if task.due else "",
         "late": task.is_overdue(clock.today()),
-        "rule": ", ".join(filter(None, (body, task.rule))),
+        "rule": ", ".join(filter(None, (body_name, task.rule))),
     }
 
 
-def _near(day: date, today: date) -> str:
+def _format_relative_day(day: date, today: date) -> str:
     """Format a day as "i dag" or "tis 19 jan", with the year if it is not this year."""
-    words = {0: "i dag", 1: "i morgon"}.get((day - today).days, ui.short_date(day))
-    return words.removesuffix(f" {today.year}")
+    text = {0: "i dag", 1: "i morgon"}.get((day - today).days, ui.short_date(day))
+    return text.removesuffix(f" {today.year}")

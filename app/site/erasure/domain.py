@@ -48,7 +48,7 @@ class Ground:
         return f"{_GROUND_PHRASES[self.kind]}: {self.reference}"
 
 
-def check_ground(ground: Ground) -> None:
+def require_valid_ground(ground: Ground) -> None:
     """Require a reference without a personal number, since it is sealed permanently."""
     if ground.kind not in GROUND_LABELS or not ground.reference.strip():
         raise DomainError("erasure.reference_missing", field="reference")
@@ -100,10 +100,13 @@ def follow_renames(titles: Collection[str], sentences: Collection[str]) -> froze
         set(sentence.partition("”")[2].removesuffix("”").split("” till ”"))
         for sentence in sentences
     ]
-    known = set(titles)
-    while more := {title for pair in renames if pair & known for title in pair} - known:
-        known |= more
-    return frozenset(known)
+    known_titles = set(titles)
+    while (
+        new_titles := {title for pair in renames if pair & known_titles for title in pair}
+        - known_titles
+    ):
+        known_titles |= new_titles
+    return frozenset(known_titles)
 
 
 _BLANKS = {

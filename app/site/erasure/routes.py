@@ -40,8 +40,8 @@ def record(case_id: int, serial: int) -> ViewResponse:
     session = db.session()
     row = register.get_record(session, case_id=case_id, serial=serial)
     if row.erased_at is not None:
-        return _back_to_case(case_id, f"Handling {row.number} är redan gallrad.")
-    return _erasure_page(queries.plan_record_erasure(session, row))
+        return _redirect_to_case(case_id, f"Handling {row.number} är redan gallrad.")
+    return _handle_erasure_form(queries.plan_record_erasure(session, row))
 
 
 @pages.route("/<int:case_id>/fil/<int:file_version_id>/gallra", methods=GET_POST)
@@ -51,18 +51,20 @@ def file(case_id: int, file_version_id: int) -> ViewResponse:
     session = db.session()
     plan = queries.plan_file_erasure(session, register.get_case(session, case_id), file_version_id)
     if plan.files[0].is_erased:
-        return _back_to_case(case_id, f"Fil {file_version_id} är redan gallrad.")
-    return _erasure_page(plan)
+        return _redirect_to_case(case_id, f"Fil {file_version_id} är redan gallrad.")
+    return _handle_erasure_form(plan)
 
 
 @pages.route("/<int:case_id>/tidigare-lydelser/gallra", methods=GET_POST)
 @requires(ERASE_RECORDS)
 def wording(case_id: int) -> ViewResponse:
     """Erase a case's earlier headings and counterparts from the log."""
-    return _erasure_page(queries.plan_wording_erasure(register.get_case(db.session(), case_id)))
+    return _handle_erasure_form(
+        queries.plan_wording_erasure(register.get_case(db.session(), case_id))
+    )
 
 
-def _erasure_page(plan: queries.Plan) -> ViewResponse:
+def _handle_erasure_form(plan: queries.Plan) -> ViewResponse:
     session, actor, form = db.session(), require_actor(), ErasureForm()
     if form.validate_on_submit() and form.run_service(
         services.confirm_and_erase,
@@ -71,7 +73,7 @@ def _erasure_page(plan: queries.Plan) -> ViewResponse:
         ground=form.to_ground(),
         credentials=form.credentials,
     ):
-        return _back_to_case(plan.case.id, f"Du har gallrat {plan.subject}.")
+        return _redirect_to_case(plan.case.id, f"Du har gallrat {plan.subject}.")
     return form.render(
         "site/erasure/erase.html",
         plan=plan,
@@ -81,5 +83,5 @@ def _erasure_page(plan: queries.Plan) -> ViewResponse:
     )
 
 
-def _back_to_case(case_id: int, message: str) -> ViewResponse:
+def _redirect_to_case(case_id: int, message: str) -> ViewResponse:
     return flash_and_redirect(message, "registry.case", case_id=case_id)

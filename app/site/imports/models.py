@@ -10,7 +10,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.kernel.database.counters import prevent_id_reuse
 from app.kernel.database.db import Base, enum_check
-from app.site.imports.domain.moves import MoveState
+from app.site.imports.domain.drafts import MoveState
 
 
 class Move(Base):

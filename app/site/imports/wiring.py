@@ -14,9 +14,9 @@ def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.cli.add_command(cli.commands)
-    worker.long_jobs.subscribe(saving.save_next)
+    worker.long_jobs.subscribe(saving.save_next_queued_import)
     outages.long_writers.subscribe(progress.describe_running)
-    worker.periodic_tasks.subscribe(worker.throttle(drafting.discard_forgotten, 3600))
+    worker.periodic_tasks.subscribe(worker.throttle(drafting.discard_stale_drafts, 3600))
     menu.add_item(
         app,
         menu.USER_MENU,

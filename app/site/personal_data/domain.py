@@ -15,7 +15,7 @@ from app.meetings.minutes.domain.terms import CAPACITY_WORDS, METHOD_WORDS, SIGN
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class Held:
+class PersonalDataSource:
     """A table with personal data: the column that identifies the person, and the fields.
 
     ``fields`` gives columns their Swedish labels. ``about`` names the tables that say what a row
@@ -31,7 +31,7 @@ class Held:
 
 
 @dataclass(frozen=True, slots=True)
-class Told:
+class ExportRow:
     """One row of the export: its section heading and its labelled values."""
 
     heading: str
@@ -78,9 +78,9 @@ _MEETING = ("meeting",)
 _AT_PARAGRAPH = ("meeting", "paragraph")
 _APPLICATION = ("application",)
 
-PARTS: Mapping[str, tuple[Held, ...]] = {
+PARTS: Mapping[str, tuple[PersonalDataSource, ...]] = {
     "Namn och kontaktuppgifter": (
-        Held(
+        PersonalDataSource(
             "person",
             "id",
             {
@@ -94,22 +94,28 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         ),
     ),
     "Användarkonto": (
-        Held(
+        PersonalDataSource(
             "user_account",
             "person_id",
             {"email": "Loggar in med", "created_at": "Tillagd", "closed_at": "Stängd"},
         ),
-        Held("invitation", "user_id", {"created_at": "Inbjudan", "consumed_at": "Använd"}),
-        Held("entry_link", "person_id", {"created_at": "Länk för att skapa konto"}),
-        Held("approver_confirmation", "person_id", {"confirmed_at": "Bekräftad som attestant"}),
-        Held("approver_confirmation", "confirmed_by_id", {"confirmed_at": "Bekräftade attestant"}),
-        Held("totp", "user_id", {"created_at": "Autentiseringsapp tillagd"}),
-        Held(
+        PersonalDataSource(
+            "invitation", "user_id", {"created_at": "Inbjudan", "consumed_at": "Använd"}
+        ),
+        PersonalDataSource("entry_link", "person_id", {"created_at": "Länk för att skapa konto"}),
+        PersonalDataSource(
+            "approver_confirmation", "person_id", {"confirmed_at": "Bekräftad som attestant"}
+        ),
+        PersonalDataSource(
+            "approver_confirmation", "confirmed_by_id", {"confirmed_at": "Bekräftade attestant"}
+        ),
+        PersonalDataSource("totp", "user_id", {"created_at": "Autentiseringsapp tillagd"}),
+        PersonalDataSource(
             "passkey",
             "user_id",
             {"name": "Passnyckel", "created_at": "Tillagd", "last_used_at": "Använd senast"},
         ),
-        Held(
+        PersonalDataSource(
             "outside_identity",
             "user_id",
             {
@@ -120,13 +126,15 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
                 "ended_at": "Borttagen",
             },
         ),
-        Held(
+        PersonalDataSource(
             "outside_attempt",
             "user_id",
             {"created_at": "Legitimering påbörjad", "statement": "Gällde", "used_at": "Använd"},
         ),
-        Held("recovery_code", "user_id", {"created_at": "Reservkod", "used_at": "Använd"}),
-        Held(
+        PersonalDataSource(
+            "recovery_code", "user_id", {"created_at": "Reservkod", "used_at": "Använd"}
+        ),
+        PersonalDataSource(
             "login_session",
             "user_id",
             {
@@ -138,7 +146,7 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         ),
     ),
     "Uppdrag": (
-        Held(
+        PersonalDataSource(
             "seat",
             "person_id",
             {
@@ -149,8 +157,10 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
             },
             ("body", "member_organisation"),
         ),
-        Held("case_file", "responsible_id", {"number": "Ansvarar för ärende", "heading": "Rubrik"}),
-        Held(
+        PersonalDataSource(
+            "case_file", "responsible_id", {"number": "Ansvarar för ärende", "heading": "Rubrik"}
+        ),
+        PersonalDataSource(
             "commission",
             "person_id",
             {"what": "Uppdrag från styrelsen", "due_on": "Redovisas", "report": "Redovisning"},
@@ -158,23 +168,31 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         ),
     ),
     "Kallelser": (
-        Held("meeting", "convener_id", {"held_on": "Sammankallande till"}),
-        Held("invitee", "person_id", {}, _MEETING, alone="Inbjuden till"),
-        Held("item_author", "person_id", {}, ("agenda_item",), alone="Skriver punkten"),
-        Held("summons_recipient", "person_id", {"name": "Kallad", "email": "Adress"}, _MEETING),
-        Held("summons_opening", "person_id", {"first_at": "Öppnade kallelsen"}, _MEETING),
-        Held(
+        PersonalDataSource("meeting", "convener_id", {"held_on": "Sammankallande till"}),
+        PersonalDataSource("invitee", "person_id", {}, _MEETING, alone="Inbjuden till"),
+        PersonalDataSource(
+            "item_author", "person_id", {}, ("agenda_item",), alone="Skriver punkten"
+        ),
+        PersonalDataSource(
+            "summons_recipient", "person_id", {"name": "Kallad", "email": "Adress"}, _MEETING
+        ),
+        PersonalDataSource(
+            "summons_opening", "person_id", {"first_at": "Öppnade kallelsen"}, _MEETING
+        ),
+        PersonalDataSource(
             "reply",
             "person_id",
             {"answer": "Svar", "comment": "Kommentar", "answered_at": "Svarade"},
             _MEETING,
             alone="Inte svarat på kallelsen till",
         ),
-        Held("reply", "serves_for_id", {}, _MEETING, alone="Ersättare tillfrågad till"),
-        Held("calendar_feed", "person_id", {"made_at": "Egen kalenderadress"}),
+        PersonalDataSource(
+            "reply", "serves_for_id", {}, _MEETING, alone="Ersättare tillfrågad till"
+        ),
+        PersonalDataSource("calendar_feed", "person_id", {"made_at": "Egen kalenderadress"}),
     ),
     "Sammanträden och protokoll": (
-        Held(
+        PersonalDataSource(
             "attendance",
             "person_id",
             {
@@ -185,45 +203,71 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
             },
             _MEETING,
         ),
-        Held("attendance_change", "attendance_id", {"ground": "Ändring, skäl"}, _MEETING),
-        Held("attendance_change", "replaces_id", {"clock": "Ersattes"}, _MEETING),
-        Held("attendance_change", "raised_by_id", {"ground": "Tog upp jäv"}, _MEETING),
-        Held("non_participation", "attendance_id", {}, _AT_PARAGRAPH, alone="Deltog inte i beslut"),
-        Held("motion_mover", "attendance_id", {}, ("meeting", "motion"), alone="Yrkade"),
-        Held("vote", "attendance_id", {"choice": "Röst"}, _AT_PARAGRAPH),
-        Held("dissent", "attendance_id", {"motivation": "Reservation"}, _AT_PARAGRAPH),
-        Held("statement", "attendance_id", {"text": "Anteckning"}, _AT_PARAGRAPH),
-        Held("signer", "person_id", {"role": "Undertecknar som", "name": "Namn"}, _MEETING),
-        Held(
+        PersonalDataSource(
+            "attendance_change", "attendance_id", {"ground": "Ändring, skäl"}, _MEETING
+        ),
+        PersonalDataSource("attendance_change", "replaces_id", {"clock": "Ersattes"}, _MEETING),
+        PersonalDataSource(
+            "attendance_change", "raised_by_id", {"ground": "Tog upp jäv"}, _MEETING
+        ),
+        PersonalDataSource(
+            "non_participation", "attendance_id", {}, _AT_PARAGRAPH, alone="Deltog inte i beslut"
+        ),
+        PersonalDataSource(
+            "motion_mover", "attendance_id", {}, ("meeting", "motion"), alone="Yrkade"
+        ),
+        PersonalDataSource("vote", "attendance_id", {"choice": "Röst"}, _AT_PARAGRAPH),
+        PersonalDataSource(
+            "dissent", "attendance_id", {"motivation": "Reservation"}, _AT_PARAGRAPH
+        ),
+        PersonalDataSource("statement", "attendance_id", {"text": "Anteckning"}, _AT_PARAGRAPH),
+        PersonalDataSource(
+            "signer", "person_id", {"role": "Undertecknar som", "name": "Namn"}, _MEETING
+        ),
+        PersonalDataSource(
             "attestation",
             "person_id",
             {"method": "Underskrift", "attested_on": "Justerade"},
             _MEETING,
         ),
-        Held("signing_request", "person_id", {"started_at": "Bad om underskrift"}, _MEETING),
-        Held("review_reading", "person_id", {"read_at": "Läste protokollet"}, _MEETING),
-        Held("review_mark", "person_id", {"marked_at": "Klar med granskningen"}, _MEETING),
-        Held(
+        PersonalDataSource(
+            "signing_request", "person_id", {"started_at": "Bad om underskrift"}, _MEETING
+        ),
+        PersonalDataSource(
+            "review_reading", "person_id", {"read_at": "Läste protokollet"}, _MEETING
+        ),
+        PersonalDataSource(
+            "review_mark", "person_id", {"marked_at": "Klar med granskningen"}, _MEETING
+        ),
+        PersonalDataSource(
             "review_comment",
             "person_id",
             {"text": "Kommentar", "written_at": "Skriven"},
             _AT_PARAGRAPH,
         ),
-        Held("review_draft_request", "person_id", {"sent_at": "Fick utkastet"}, _MEETING),
-        Held("review_draft_request", "sent_by_id", {"sent_at": "Skickade utkastet"}, _MEETING),
-        Held("review_refusal", "person_id", {"reason": "Justerar inte"}, _MEETING),
-        Held("review_reminder", "person_id", {"sent_on": "Påmind"}, _MEETING),
-        Held("correction", "made_by_id", {"should_be": "Rättelse"}, _MEETING),
-        Held("signed_ruling", "stated_by_id", {"stated_at": "Angav ett beslut"}),
-        Held("signed_ruling", "confirmed_by_id", {"applied_at": "Bekräftade ett beslut"}),
-        Held("delegated_decision", "decided_by_id", {"heading": "Beslut på delegation"}),
-        Held(
+        PersonalDataSource(
+            "review_draft_request", "person_id", {"sent_at": "Fick utkastet"}, _MEETING
+        ),
+        PersonalDataSource(
+            "review_draft_request", "sent_by_id", {"sent_at": "Skickade utkastet"}, _MEETING
+        ),
+        PersonalDataSource("review_refusal", "person_id", {"reason": "Justerar inte"}, _MEETING),
+        PersonalDataSource("review_reminder", "person_id", {"sent_on": "Påmind"}, _MEETING),
+        PersonalDataSource("correction", "made_by_id", {"should_be": "Rättelse"}, _MEETING),
+        PersonalDataSource("signed_ruling", "stated_by_id", {"stated_at": "Angav ett beslut"}),
+        PersonalDataSource(
+            "signed_ruling", "confirmed_by_id", {"applied_at": "Bekräftade ett beslut"}
+        ),
+        PersonalDataSource(
+            "delegated_decision", "decided_by_id", {"heading": "Beslut på delegation"}
+        ),
+        PersonalDataSource(
             "per_capsulam_voter",
             "person_id",
             {"name": "Tillfrågad", "role": "Roll"},
             ("per_capsulam_decision",),
         ),
-        Held(
+        PersonalDataSource(
             "per_capsulam_answer",
             "voter_id",
             {"form": "Svar", "matter": "Röst", "statement": "Yttrande", "answered_at": "Svarade"},
@@ -231,7 +275,7 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         ),
     ),
     "Årsredovisningar": (
-        Held(
+        PersonalDataSource(
             "year_signature",
             "person_id",
             {
@@ -243,12 +287,12 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         ),
     ),
     "Betalningar som du har velat makulera": (
-        Held(
+        PersonalDataSource(
             "payment", "doubted_by_id", {"made_on": "Registrerad", "doubt": "Skäl"}, ("initiative",)
         ),
     ),
     "Goda exempel": tuple(
-        Held("good_example", by, {"year": word})
+        PersonalDataSource("good_example", by, {"year": word})
         for by, word in (
             ("written_by_id", "Skrev ett exempel för år"),
             ("changed_by_id", "Ändrade senast ett exempel för år"),
@@ -256,7 +300,9 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         )
     ),
     "Rekvisitioner": tuple(
-        Held("payment_request", by, {"number": "Rekvisition", day: word}, ("initiative",))
+        PersonalDataSource(
+            "payment_request", by, {"number": "Rekvisition", day: word}, ("initiative",)
+        )
         for by, day, word in (
             ("written_by_id", "sent_on", "Inskickad"),
             ("checked_by_id", "checked_on", "Granskad"),
@@ -265,38 +311,40 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         )
     ),
     APPLICATIONS: (
-        Held(
+        PersonalDataSource(
             "application_sign_up",
             "email",
             {"given_name": "Förnamn", "family_name": "Efternamn", "created_at": "Började"},
             ("application_call",),
         ),
-        Held(
+        PersonalDataSource(
             "application_invitation",
             "email",
             {"given_name": "Förnamn", "family_name": "Efternamn", "created_at": "Inbjuden"},
             _APPLICATION,
         ),
-        Held("application_invitation", "invited_by_id", {"created_at": "Bjöd in"}, _APPLICATION),
-        Held(
+        PersonalDataSource(
+            "application_invitation", "invited_by_id", {"created_at": "Bjöd in"}, _APPLICATION
+        ),
+        PersonalDataSource(
             "application_collaborator",
             "person_id",
             {"part": "Uppgift", "added_at": "Tillagd"},
             _APPLICATION,
         ),
-        Held(
+        PersonalDataSource(
             "section_comment",
             "person_id",
             {"text": "Kommentar", "written_at": "Skriven"},
             _APPLICATION,
         ),
-        Held(
+        PersonalDataSource(
             "application_question",
             "asked_by_id",
             {"text": "Fråga till kansliet", "asked_at": "Ställd"},
             _APPLICATION,
         ),
-        Held(
+        PersonalDataSource(
             "opinion",
             "given_by_id",
             {
@@ -310,40 +358,56 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
         ),
     ),
     "E-post och handlingar": (
-        Held(
+        PersonalDataSource(
             "opinion_link",
             "person_id",
             {"email": "Länk för yttrande till", "created_at": "Skickad"},
         ),
-        Held("outbox_message", "recipient", {"heading": "Meddelande", "sent_at": "Skickat"}),
-        Held("dispatch", "address", {"recipient": "Utdrag till", "made_at": "Skickat"}),
-        Held("year_sending", "address", {"name": "Till", "sent_on": "Skickat"}, ("year_document",)),
-        Held(
+        PersonalDataSource(
+            "outbox_message", "recipient", {"heading": "Meddelande", "sent_at": "Skickat"}
+        ),
+        PersonalDataSource(
+            "dispatch", "address", {"recipient": "Utdrag till", "made_at": "Skickat"}
+        ),
+        PersonalDataSource(
+            "year_sending", "address", {"name": "Till", "sent_on": "Skickat"}, ("year_document",)
+        ),
+        PersonalDataSource(
             "record_request",
             "email",
             {"subject": "Begärde ut", "received_on": "Inkom", "reply_note": "Svar till"},
         ),
-        Held("notice_subscription", "email", {"asked_at": "Bad om nya beslut med e-post"}),
+        PersonalDataSource(
+            "notice_subscription", "email", {"asked_at": "Bad om nya beslut med e-post"}
+        ),
     ),
     "Egna anteckningar och val": (
-        Held(
+        PersonalDataSource(
             "private_note",
             "person_id",
             {"heading": "Anteckning om", "text": "Text"},
             _MEETING,
             private=True,
         ),
-        Held("read_mark", "person_id", {"read_at": "Läste handlingarna"}, _MEETING, private=True),
-        Held("application_view", "person_id", {"name": "Sparat urval"}, private=True),
-        Held("unsaved_text", "user_id", {"text": "Osparad text"}, _AT_PARAGRAPH, private=True),
+        PersonalDataSource(
+            "read_mark", "person_id", {"read_at": "Läste handlingarna"}, _MEETING, private=True
+        ),
+        PersonalDataSource("application_view", "person_id", {"name": "Sparat urval"}, private=True),
+        PersonalDataSource(
+            "unsaved_text", "user_id", {"text": "Osparad text"}, _AT_PARAGRAPH, private=True
+        ),
     ),
-    "Händelser i loggen": (Held("audit_entry", "user_id", {"at": "När", "sentence": "Vad"}),),
+    "Händelser i loggen": (
+        PersonalDataSource("audit_entry", "user_id", {"at": "När", "sentence": "Vad"}),
+    ),
     "Ändringar av uppgifterna om dig": (
-        Held("audit_entry", "subject_id", {"at": "När", "actor_name": "Vem", "sentence": "Vad"}),
+        PersonalDataSource(
+            "audit_entry", "subject_id", {"at": "När", "actor_name": "Vem", "sentence": "Vad"}
+        ),
     ),
 }
 
-LEFT: Mapping[str, str] = {
+EXCLUDED_TABLES: Mapping[str, str] = {
     "association": "the association's own address and telephone",
     "contribution": "the address at which a member organisation takes its post",
     "login_attempt": "counts wrong passwords by a key for some minutes",

@@ -30,211 +30,241 @@ from app.kernel.database.text_search import contains
 from app.kernel.mail.outbox import OutboxMessage
 from app.kernel.text.cleaning import fold_for_search
 from app.site.personal_data import domain
-from app.site.personal_data.domain import Held, Told
+from app.site.personal_data.domain import ExportRow, PersonalDataSource
 
 Facts = tuple[tuple[str, Any], ...]
-_HELD = [held for parts in domain.PARTS.values() for held in parts]
+_ALL_SOURCES = [source for parts in domain.PARTS.values() for source in parts]
 _SUBJECT = ("subject_type", "subject_id")
 Hop = tuple[Column[Any], Column[Any]]  # a column that points, and the key that it points at
 
 _PERSON, _USER = get_table(Person), get_table(User)
 
 
-def about(session: Session, person: Person, *, themselves: bool) -> list[Told]:
+def list_person_data(session: Session, person: Person, *, is_own_request: bool) -> list[ExportRow]:
     """List all data that names a person; private data only on their own request."""
     # Another may have the same name: the office judges that, and nobody else reads it.
-    contacts = _contacts(session, _emails(session, person), "" if themselves else person.name)
+    contacts = _list_contact_facts(
+        session, _list_person_emails(session, person), "" if is_own_request else person.name
+    )
     email = person.email.lower()
-    statements: dict[Held, db.Statement | db.BoundStatement] = {
-        held: _select_of_person(held, person_id=person.id, email=email)
-        for held in _HELD
-        if themselves or not held.private
+    statements: dict[PersonalDataSource, db.Statement | db.BoundStatement] = {
+        source: _select_person_rows(source, person_id=person.id, email=email)
+        for source in _ALL_SOURCES
+        if is_own_request or not source.private
     }
-    if former := list(_to_former_addresses(session, person)):
-        letters = next(held for held in statements if held.table == OutboxMessage.__tablename__)
-        names_person = _names(_by(letters), person.id, email)
-        statements[letters] = _select_rows(letters).where(or_(names_person, *former))
-    return list(_copy(session, statements, contacts))
+    if former_email_conditions := list(_build_former_email_conditions(session, person)):
+        outbox_source = next(
+            source for source in statements if source.table == OutboxMessage.__tablename__
+        )
+        names_person = _build_person_condition(_get_person_column(outbox_source), person.id, email)
+        statements[outbox_source] = _select_rows(outbox_source).where(
+            or_(names_person, *former_email_conditions)
+        )
+    return list(_list_export_rows(session, statements, contacts))
 
 
 @db.prepared
-def _select_of_person(held: Held, /, *, person_id: int, email: str) -> db.Statement:
-    return _select_rows(held).where(_names(_by(held), person_id, email))
+def _select_person_rows(
+    source: PersonalDataSource, /, *, person_id: int, email: str
+) -> db.Statement:
+    return _select_rows(source).where(
+        _build_person_condition(_get_person_column(source), person_id, email)
+    )
 
 
-def _to_former_addresses(session: Session, person: Person) -> Iterator[ColumnElement[bool]]:
+def _build_former_email_conditions(
+    session: Session, person: Person
+) -> Iterator[ColumnElement[bool]]:
     """Yield a condition for e-mails to each former address while it was the person's."""
     changes = select(AuditEntry.details["before"]["email"].as_string(), AuditEntry.at).where(
-        _names(get_table(AuditEntry).c.subject_id, person.id, person.email.lower())
+        _build_person_condition(get_table(AuditEntry).c.subject_id, person.id, person.email.lower())
     )
     since = None
     for address, until in session.execute(changes.order_by(AuditEntry.id)):
         if address is not None:
-            made = OutboxMessage.created_at
-            during = made.between(since, until) if since else made <= until
+            created_at = OutboxMessage.created_at
+            during = created_at.between(since, until) if since else created_at <= until
             yield and_(func.lower(OutboxMessage.recipient) == address.lower(), during)
             since = until
 
 
-def about_others(session: Session, *, name: str, email: str) -> list[Told]:
+def list_unregistered_person_data(session: Session, *, name: str, email: str) -> list[ExportRow]:
     """List data about someone with no person record, by e-mail or name in applications."""
-    written = email.lower()
-    by_address = [held for held in _HELD if written and _is_address(_by(held))]
+    lowered_email = email.lower()
+    email_sources = [
+        source
+        for source in _ALL_SOURCES
+        if lowered_email and _is_email_column(_get_person_column(source))
+    ]
     statements = {
-        held: _select_rows(held).where(func.lower(_by(held)) == written) for held in by_address
+        source: _select_rows(source).where(func.lower(_get_person_column(source)) == lowered_email)
+        for source in email_sources
     }
-    return list(_copy(session, statements, _contacts(session, {written} - {""}, name)))
+    return list(
+        _list_export_rows(
+            session, statements, _list_contact_facts(session, {lowered_email} - {""}, name)
+        )
+    )
 
 
-def _copy(
+def _list_export_rows(
     session: Session,
-    statements: Mapping[Held, db.Statement | db.BoundStatement],
+    statements: Mapping[PersonalDataSource, db.Statement | db.BoundStatement],
     contacts: Iterable[Facts],
-) -> Iterator[Told]:
+) -> Iterator[ExportRow]:
     """Yield the export rows section by section; contacts go with the applications."""
-    for heading, parts in domain.PARTS.items():
-        for held in (held for held in parts if held in statements):
-            yield from (Told(heading, facts) for facts in _rows(session, held, statements[held]))
+    for heading, sources in domain.PARTS.items():
+        for source in (source for source in sources if source in statements):
+            yield from (
+                ExportRow(heading, facts)
+                for facts in _fetch_facts(session, source, statements[source])
+            )
         if heading == domain.APPLICATIONS:
-            yield from (Told(heading, facts) for facts in contacts)
+            yield from (ExportRow(heading, facts) for facts in contacts)
 
 
-def people(session: Session, *, name: str, email: str) -> Sequence[Person]:
+def search_people(session: Session, *, name: str, email: str) -> Sequence[Person]:
     """Find the people with an e-mail address, or with every word of a name."""
     words, names = fold_for_search(name).split(), (Person.given_name, Person.family_name)
-    ways = [and_(*(contains(session, word, *names) for word in words))] if words else []
+    conditions = [and_(*(contains(session, word, *names) for word in words))] if words else []
     if email:
-        user = select(User.person_id).where(func.lower(User.email) == email.lower())
-        ways += [func.lower(Person.email) == email.lower(), Person.id.in_(user)]
-    found = select(Person).where(or_(*ways))
-    return session.scalars(found.order_by(Person.family_name, Person.given_name, Person.id)).all()
+        user_person_ids = select(User.person_id).where(func.lower(User.email) == email.lower())
+        conditions += [func.lower(Person.email) == email.lower(), Person.id.in_(user_person_ids)]
+    statement = select(Person).where(or_(*conditions))
+    return session.scalars(
+        statement.order_by(Person.family_name, Person.given_name, Person.id)
+    ).all()
 
 
-def _by(held: Held) -> Column[Any]:
-    return Base.metadata.tables[held.table].c[held.by]
+def _get_person_column(source: PersonalDataSource) -> Column[Any]:
+    return Base.metadata.tables[source.table].c[source.by]
 
 
-def _is_address(column: Column[Any]) -> bool:
+def _is_email_column(column: Column[Any]) -> bool:
     """Say whether a column identifies people by e-mail address rather than by key."""
     return column.table is not _PERSON and isinstance(column.type, String)
 
 
-def _select_rows(held: Held) -> Select[*tuple[Any, ...]]:
+def _select_rows(source: PersonalDataSource) -> Select[*tuple[Any, ...]]:
     """Select each row's exported columns, followed by its subject if the table has one."""
-    table = Base.metadata.tables[held.table]
+    table = Base.metadata.tables[source.table]
     subject = [table.c[name] for name in _SUBJECT if name in table.c]
     return (
-        select(*(column for _, column in _asked(held)), *subject)
-        .select_from(_joined(table, *(Base.metadata.tables[name] for name in held.about)))
+        select(*(column for _, column in _list_export_columns(source)), *subject)
+        .select_from(_join_tables(table, *(Base.metadata.tables[name] for name in source.about)))
         .order_by(*table.primary_key)
     )
 
 
-def _rows(
-    session: Session, held: Held, statement: db.Statement | db.BoundStatement
+def _fetch_facts(
+    session: Session, source: PersonalDataSource, statement: db.Statement | db.BoundStatement
 ) -> Iterator[Facts]:
     rows = list(map(tuple, db.fetch_rows(session, statement).all()))
     if not rows:
         return
-    asked = _asked(held)
-    subjects = _subjects(session, {row[len(asked) :] for row in rows} - {()})
+    columns = _list_export_columns(source)
+    subjects = _map_subject_names(session, {row[len(columns) :] for row in rows} - {()})
     for row in rows:
-        told = [
-            (label, _said(column, value))
-            for (label, column), value in zip(asked, row, strict=False)
+        facts = [
+            (label, _format_value(column, value))
+            for (label, column), value in zip(columns, row, strict=False)
             if value not in (None, "")
         ]
-        own = row[len(held.about) : len(asked)]
-        if told and held.alone and all(value in (None, "") for value in own):
-            told[0] = (held.alone, told[0][1])
-        if told:
-            yield (*told, *subjects.get(row[len(asked) :], ()))
+        own_values = row[len(source.about) : len(columns)]
+        if facts and source.alone and all(value in (None, "") for value in own_values):
+            facts[0] = (source.alone, facts[0][1])
+        if facts:
+            yield (*facts, *subjects.get(row[len(columns) :], ()))
 
 
-def _said(column: Column[Any], value: Any) -> Any:
-    words = domain.WORDS.get((column.table.name, column.name), {})
-    return format_kronor(value) if column.name == "ore" else words.get(value, value)
+def _format_value(column: Column[Any], value: Any) -> Any:
+    labels = domain.WORDS.get((column.table.name, column.name), {})
+    return format_kronor(value) if column.name == "ore" else labels.get(value, value)
 
 
-def _joined(table: Table, *targets: Table) -> FromClause:
+def _join_tables(table: Table, *targets: Table) -> FromClause:
     """Outer-join a table with every table on the foreign key paths to the targets."""
     joined: FromClause = table
-    seen = {table}
+    joined_tables = {table}
     for target in targets:
-        for column, key in way(table, target):
-            if key.table not in seen:
-                seen.add(key.table)
+        for column, key in find_join_path(table, target):
+            if key.table not in joined_tables:
+                joined_tables.add(key.table)
                 joined = joined.outerjoin(key.table, column == key)
     return joined
 
 
-def _subjects(
+def _map_subject_names(
     session: Session, subjects: Collection[tuple[Any, ...]]
 ) -> dict[tuple[Any, ...], Facts]:
     """Map each (table, id) subject to its labelled display name."""
-    kinds: defaultdict[str | None, list[int]] = defaultdict(list)
+    ids_by_table: defaultdict[str | None, list[int]] = defaultdict(list)
     for kind, number in subjects:
         if number is not None:
-            kinds[kind].append(number)
-    found: dict[tuple[Any, ...], Facts] = {}
-    for kind, numbers in kinds.items():
+            ids_by_table[kind].append(number)
+    names_by_subject: dict[tuple[Any, ...], Facts] = {}
+    for kind, numbers in ids_by_table.items():
         subject = Base.metadata.tables.get(kind or "")
-        target = None if subject is None else named_by(subject)
+        target = None if subject is None else find_naming_table(subject)
         if subject is None or target is None:
             continue
         (key,) = subject.primary_key
         column, label = domain.ABOUT[target.name]
         rows = session.execute(
             select(key, target.c[column])
-            .select_from(_joined(subject, target))
+            .select_from(_join_tables(subject, target))
             .where(key.between(min(numbers), max(numbers)))  # too many for a list of values
         )
-        found |= {(kind, number): ((label, name),) for number, name in rows if name}
-    return found
+        names_by_subject |= {(kind, number): ((label, name),) for number, name in rows if name}
+    return names_by_subject
 
 
 @cache
-def named_by(table: Table) -> Table | None:
+def find_naming_table(table: Table) -> Table | None:
     """Return the nearest table that says what a row belongs to, itself included."""
     if len(table.primary_key) != 1:
         return None
-    ways = []
+    candidates = []
     for name in domain.ABOUT:
         target = Base.metadata.tables[name]
         with suppress(LookupError):
-            ways.append((len(way(table, target)), target))
-    return min(ways, key=lambda one: one[0])[1] if ways else None
+            candidates.append((len(find_join_path(table, target)), target))
+    return min(candidates, key=lambda candidate: candidate[0])[1] if candidates else None
 
 
-def _emails(session: Session, person: Person) -> set[str]:
-    own = select(_USER.c.email).where(_USER.c.person_id == person.id)
-    return {address.lower() for address in (person.email, *session.scalars(own)) if address}
+def _list_person_emails(session: Session, person: Person) -> set[str]:
+    login_emails = select(_USER.c.email).where(_USER.c.person_id == person.id)
+    return {
+        address.lower() for address in (person.email, *session.scalars(login_emails)) if address
+    }
 
 
-def _contacts(session: Session, emails: Collection[str], name: str) -> Iterator[Facts]:
+def _list_contact_facts(session: Session, emails: Collection[str], name: str) -> Iterator[Facts]:
     """Yield where an applicant has named the person as a contact."""
     for application, answers in find_contact_entries(session, emails, name=name):
-        told = [
+        facts = [
             (label, domain.WORDS[domain.CONTACT].get(answers[name], answers[name]))
             for name, label in domain.CONTACT_FIELDS.items()
             if answers.get(name)
         ]
-        yield (("Ansökan", application), *told)
+        yield (("Ansökan", application), *facts)
 
 
-def _asked(held: Held) -> list[tuple[str, Column[Any]]]:
+def _list_export_columns(source: PersonalDataSource) -> list[tuple[str, Column[Any]]]:
     """List the labelled columns to export: what a row belongs to, then its own."""
     tables = Base.metadata.tables
-    belongs = [
-        (domain.ABOUT[name][1], tables[name].c[domain.ABOUT[name][0]]) for name in held.about
+    parent_columns = [
+        (domain.ABOUT[name][1], tables[name].c[domain.ABOUT[name][0]]) for name in source.about
     ]
-    return belongs + [(label, tables[held.table].c[name]) for name, label in held.fields.items()]
+    return parent_columns + [
+        (label, tables[source.table].c[name]) for name, label in source.fields.items()
+    ]
 
 
-def _names(column: Column[Any], person_id: int, email: str) -> ColumnElement[bool]:
+def _build_person_condition(column: Column[Any], person_id: int, email: str) -> ColumnElement[bool]:
     """Build a condition that a column refers to the person, by key or lower-case e-mail."""
     users = select(_USER.c.id).where(_USER.c.person_id == person_id)
-    key = pointed_at(column)
+    key = find_referenced_key(column)
     if column.table is _PERSON or (key is not None and key.table is _PERSON):
         return column == person_id
     if column.name == "subject_id":
@@ -242,38 +272,38 @@ def _names(column: Column[Any], person_id: int, email: str) -> ColumnElement[boo
     if column.name == "user_id":
         return column.in_(users)
     if key is None:
-        own = select(func.lower(_USER.c.email)).where(_USER.c.person_id == person_id)
-        written = func.lower(column)
-        return (written != "") & or_(written == email, written.in_(own))
+        login_emails = select(func.lower(_USER.c.email)).where(_USER.c.person_id == person_id)
+        lowered = func.lower(column)
+        return (lowered != "") & or_(lowered == email, lowered.in_(login_emails))
     return column.in_(select(key).where(key.table.c.person_id == person_id))
 
 
-def pointed_at(column: Column[Any]) -> Column[Any] | None:
+def find_referenced_key(column: Column[Any]) -> Column[Any] | None:
     """Return the primary key that a column refers to, directly or through other tables."""
     for foreign in column.foreign_keys:
         target = foreign.column
         if list(target.table.primary_key) == [target]:
             return target
-        return pointed_at(target)
+        return find_referenced_key(target)
     return None
 
 
 @cache
-def way(table: Table, target: Table) -> tuple[Hop, ...]:
+def find_join_path(table: Table, target: Table) -> tuple[Hop, ...]:
     """Find the shortest foreign key path from one table to another.
 
     Raises:
         LookupError: when there is none.
     """
-    waiting: deque[tuple[Table, tuple[Hop, ...]]] = deque([(table, ())])
-    seen = {table, _PERSON, _USER}
-    while waiting:
-        at, hops = waiting.popleft()
-        if at is target:
+    queue: deque[tuple[Table, tuple[Hop, ...]]] = deque([(table, ())])
+    visited = {table, _PERSON, _USER}
+    while queue:
+        current, hops = queue.popleft()
+        if current is target:
             return hops
-        for column in at.columns:
-            key = pointed_at(column)
-            if key is not None and key.table not in seen:
-                seen.add(key.table)
-                waiting.append((key.table, (*hops, (column, key))))
+        for column in current.columns:
+            key = find_referenced_key(column)
+            if key is not None and key.table not in visited:
+                visited.add(key.table)
+                queue.append((key.table, (*hops, (column, key))))
     raise LookupError(f"{table} does not lead to {target}")

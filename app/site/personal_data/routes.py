@@ -17,15 +17,15 @@ from app.kernel.http.forms import EmailField, Form, TextField
 from app.kernel.http.web import GET_POST, ViewResponse, download_xlsx
 from app.kernel.text.table_writer import Cell, to_xlsx
 from app.site.personal_data import queries, services
-from app.site.personal_data.domain import GIVE_OUT_DATA, READ_OWN_DATA, Told
+from app.site.personal_data.domain import GIVE_OUT_DATA, READ_OWN_DATA, ExportRow
 from app.site.retention import queries as retention
-from app.site.retention.domain import word_term
+from app.site.retention.domain import describe_term
 from app.site.retention.domain.kinds import KINDS
 
 pages = Blueprint("personal_data", __name__, url_prefix="/personuppgifter")
 
 
-class WhoForm(Form):
+class PersonSearchForm(Form):
     """The name and e-mail address that the office searches for."""
 
     name = TextField("Namn", "Fyll i namnet på den som frågar.")
@@ -33,7 +33,7 @@ class WhoForm(Form):
 
 
 _HEAD = ("Del", "Rad", "Uppgift", "Innehåll")
-_SHOWN = 50  # rows of one part; the file has all
+_MAX_ROWS_SHOWN = 50  # rows of one part; the file has all
 _FILE = "fil"
 
 
@@ -46,7 +46,7 @@ def notice() -> ViewResponse:
     return render_template(
         "site/personal_data/notice.html",
         charter=organisation.get_charter(session),
-        kinds=[(kind, word_term(kind, terms)) for kind in KINDS],
+        kinds=[(kind, describe_term(kind, terms)) for kind in KINDS],
     )
 
 
@@ -54,20 +54,20 @@ def notice() -> ViewResponse:
 @requires(READ_OWN_DATA)
 def own() -> ViewResponse:
     """Show all data stored about the logged-in user."""
-    return render_template("site/personal_data/own.html", parts=_parts(_own()))
+    return render_template("site/personal_data/own.html", parts=_build_sections(_load_own_data()))
 
 
 @pages.get("/mina.xlsx")
 @requires(READ_OWN_DATA)
 def own_file() -> Response:
     """Download the logged-in user's personal data as an Excel file."""
-    return _file(_own(), require_actor().name)
+    return _download_export(_load_own_data(), require_actor().name)
 
 
-def _own() -> list[Told]:
+def _load_own_data() -> list[ExportRow]:
     session = db.session()
     person = accounts.get_person_entity(session, require_actor().person_id)
-    return queries.about(session, person, themselves=True)
+    return queries.list_person_data(session, person, is_own_request=True)
 
 
 @pages.route("/om/<int:person_id>", methods=GET_POST)
@@ -76,14 +76,19 @@ def about(person_id: int) -> ViewResponse:
     """Let the office export the personal data of a person who has no login."""
     person = accounts.person(db.session(), person_id)
     form = Form()
-    told: list[Told] = []
+    export_rows: list[ExportRow] = []
     if form.validate_on_submit():
         with db.transaction() as session:
-            told = services.copy_for(session, actor=require_actor(), person_id=person_id)
+            export_rows = services.export_person_data(
+                session, actor=require_actor(), person_id=person_id
+            )
         if request.form.get("som") == _FILE:
-            return _file(told, person.name)
+            return _download_export(export_rows, person.name)
     return render_template(
-        "site/personal_data/about.html", person=person, form=form, parts=_parts(told)
+        "site/personal_data/about.html",
+        person=person,
+        form=form,
+        parts=_build_sections(export_rows),
     )
 
 
@@ -91,32 +96,41 @@ def about(person_id: int) -> ViewResponse:
 @requires(GIVE_OUT_DATA)
 def about_others() -> ViewResponse:
     """Let the office export data about someone who is only named, as in an application."""
-    form = WhoForm()
-    told: list[Told] | None = None
-    who = form.service_kwargs
+    form = PersonSearchForm()
+    export_rows: list[ExportRow] | None = None
+    search_terms = form.service_kwargs
     if form.validate_on_submit():
         with db.transaction() as session:
-            told = services.copy_for_others(session, actor=require_actor(), **who)
-        if told and request.form.get("som") == _FILE:
-            return _file(told, who["name"])
+            export_rows = services.export_unregistered_person_data(
+                session, actor=require_actor(), **search_terms
+            )
+        if export_rows and request.form.get("som") == _FILE:
+            return _download_export(export_rows, search_terms["name"])
     return form.render(
         "site/personal_data/others.html",
-        people=queries.people(db.session(), **who) if told is not None else (),
-        parts=None if told is None else _parts(told),
+        people=queries.search_people(db.session(), **search_terms)
+        if export_rows is not None
+        else (),
+        parts=None if export_rows is None else _build_sections(export_rows),
     )
 
 
-def _parts(told: Iterable[Told]) -> list[tuple[str, list[list[tuple[str, str]]], int]]:
+def _build_sections(
+    export_rows: Iterable[ExportRow],
+) -> list[tuple[str, list[list[tuple[str, str]]], int]]:
     """Group export rows into sections, each with its first rows formatted and its count."""
-    parts = []
-    for heading, group in groupby(told, key=lambda row: row.heading):
+    sections = []
+    for heading, group in groupby(export_rows, key=lambda row: row.heading):
         rows = list(group)
-        shown = [[(label, _words(value)) for label, value in row.facts] for row in rows[:_SHOWN]]
-        parts.append((heading, shown, len(rows)))
-    return parts
+        formatted_rows = [
+            [(label, _format_value(value)) for label, value in row.facts]
+            for row in rows[:_MAX_ROWS_SHOWN]
+        ]
+        sections.append((heading, formatted_rows, len(rows)))
+    return sections
 
 
-def _words(value: Any) -> str:
+def _format_value(value: Any) -> str:
     if isinstance(value, bool):
         return "Ja" if value else "Nej"
     if isinstance(value, datetime):
@@ -124,14 +138,14 @@ def _words(value: Any) -> str:
     return ui.iso_date(value) if isinstance(value, date) else str(value)
 
 
-def _file(told: Iterable[Told], name: str) -> Response:
+def _download_export(export_rows: Iterable[ExportRow], name: str) -> Response:
     today = clock.today()
-    content = to_xlsx("Personuppgifter", _HEAD, _cells(told), made_on=today)
+    content = to_xlsx("Personuppgifter", _HEAD, _list_sheet_rows(export_rows), made_on=today)
     return download_xlsx(content, f"Personuppgifter {name} {today}")
 
 
-def _cells(told: Iterable[Told]) -> Iterator[tuple[Cell, ...]]:
-    for number, one in enumerate(told, start=1):
-        for label, value in one.facts:
-            plain = type(value) is date
-            yield one.heading, number, label, value if plain else _words(value)
+def _list_sheet_rows(export_rows: Iterable[ExportRow]) -> Iterator[tuple[Cell, ...]]:
+    for number, export_row in enumerate(export_rows, start=1):
+        for label, value in export_row.facts:
+            is_date = type(value) is date
+            yield export_row.heading, number, label, value if is_date else _format_value(value)

@@ -13,10 +13,10 @@ from app.kernel.core.limits import DAY, Limit
 from app.kernel.core.money import format_kronor
 from app.kernel.text.swedish import capfirst
 
-ASKING_LASTS = timedelta(days=3)
+CONFIRMATION_LINK_LIFETIME = timedelta(days=3)
 """How long the link in the first letter can be used; then the address is forgotten."""
-ASKING_WINDOW = timedelta(hours=1)
-ASKED_PER_PLACE = 10
+REQUEST_WINDOW = timedelta(hours=1)
+MAX_REQUESTS_PER_NETWORK = 10
 FOLLOWS_PER_NETWORK = Limit(
     "follow", 40, DAY, "För många adresser har anmälts från ditt nätverk i dag."
 )
@@ -47,67 +47,71 @@ class Award(NamedTuple):
     @property
     def headline(self) -> str:
         """Return "Växtplats får 450 000 kr av sökta 600 000 kr", or "" if there is no news."""
-        to = f" till {self.change.lower()}" if self.change else ""
+        change_suffix = f" till {self.change.lower()}" if self.change else ""
         if self.outcome not in domain.GRANTED:
-            return f"{self.name} får nej{to}"
+            return f"{self.name} får nej{change_suffix}"
         if self.granted_ore <= 0:
             partly = "delvis " if self.outcome is ApplicationOutcome.GRANTED_IN_PART else ""
-            return f"{self.name} får {partly}ja{to}" if to else ""
-        part = (
+            return f"{self.name} får {partly}ja{change_suffix}" if change_suffix else ""
+        applied_suffix = (
             f" av sökta {format_kronor(self.applied_ore)}"
             if self.applied_ore > self.granted_ore
             else ""
         )
-        return f"{self.name} får {format_kronor(self.granted_ore)}{part}"
+        return f"{self.name} får {format_kronor(self.granted_ore)}{applied_suffix}"
 
 
-def awards_in(paragraph: Mapping[str, Any], awards: Iterable[Award]) -> list[Award]:
+def filter_disclosed_awards(paragraph: Mapping[str, Any], awards: Iterable[Award]) -> list[Award]:
     """Keep only the award details that the published § itself discloses (rule GDPR).
 
     The application still holds what was masked in the §, and that must not leak.
     """
-    text = _flat(build_search_text(paragraph))
+    text = _collapse_whitespace(build_search_text(paragraph))
 
-    def tells(ore: int) -> bool:
+    def discloses_amount(ore: int) -> bool:
         return not MASK.search(text) or open_data.is_amount_in_text(ore, text)
 
     return [
-        one._replace(
-            summary=one.summary if _flat(one.summary) in text else "",
-            reasons=one.reasons if _flat(one.reasons).casefold() in text.casefold() else "",
-            applied_ore=one.applied_ore if tells(one.applied_ore) else 0,
+        award._replace(
+            summary=award.summary if _collapse_whitespace(award.summary) in text else "",
+            reasons=award.reasons
+            if _collapse_whitespace(award.reasons).casefold() in text.casefold()
+            else "",
+            applied_ore=award.applied_ore if discloses_amount(award.applied_ore) else 0,
         )
-        for one in awards
-        if _flat(one.name) in text and _flat(one.organisation) in text and tells(one.granted_ore)
+        for award in awards
+        if _collapse_whitespace(award.name) in text
+        and _collapse_whitespace(award.organisation) in text
+        and discloses_amount(award.granted_ore)
     ]
 
 
-def _flat(text: str) -> str:
+def _collapse_whitespace(text: str) -> str:
     return " ".join(text.split())
 
 
-_NOTE = 170  # letters: two lines on a wide page
+_MAX_NOTE_LENGTH = 170  # letters: two lines on a wide page
 
 
-def title_of(heading: str, awards: Sequence[Award]) -> str:
+def format_decision_title(heading: str, awards: Sequence[Award]) -> str:
     """Return the award's headline if the § is about one application, else its heading."""
     return (awards[0].headline if len(awards) == 1 else "") or heading
 
 
-def note_of(decided: Sequence[str], awards: Sequence[Award]) -> str:
+def format_decision_note(clauses: Sequence[str], awards: Sequence[Award]) -> str:
     """Return the text under the title: applicant and summary or reasons, else the clauses."""
     if len(awards) != 1 or not awards[0].headline:
-        return _shortened("; ".join(decided))
+        return _shorten_sentence("; ".join(clauses))
     reasons = awards[0].reasons
-    rest = _shortened(f"Motivering: {reasons}" if reasons else awards[0].summary)
+    rest = _shorten_sentence(f"Motivering: {reasons}" if reasons else awards[0].summary)
     return " ".join(filter(None, [f"{awards[0].organisation}.", rest]))
 
 
-def _shortened(text: str) -> str:
+def _shorten_sentence(text: str) -> str:
     """Return a text as a sentence, cut between two words when it is long."""
     text = text.strip().rstrip(".")
-    if len(text) > _NOTE:
-        text = f"{text[:_NOTE].rpartition(' ')[0].rstrip(',;')} …"
+    if len(text) > _MAX_NOTE_LENGTH:
+        text = f"{text[:_MAX_NOTE_LENGTH].rpartition(' ')[0].rstrip(',;')} …"
     elif text:
         text += "."
     return capfirst(text)
@@ -120,7 +124,7 @@ class Appeal(NamedTuple):
     kind: str = ""
 
 
-def appeal(period: AppealPeriod | None, today: date, *, written: str) -> Appeal:
+def describe_appeal(period: AppealPeriod | None, today: date, *, last_day_text: str) -> Appeal:
     """Describe the state of the appeal period (rule K20).
 
     Nothing is known about minutes that were announced before they were imported.
@@ -136,9 +140,9 @@ def appeal(period: AppealPeriod | None, today: date, *, written: str) -> Appeal:
         return Appeal("Tiden att överklaga är slut")
     if last_day == today:
         return Appeal("Sista dagen att överklaga är i dag", "warning")
-    return Appeal(f"Kan överklagas till {written}", "current")
+    return Appeal(f"Kan överklagas till {last_day_text}", "current")
 
 
-def place_of(label: str) -> str:
+def format_paragraph_slug(label: str) -> str:
     """Return a §'s URL slug: "62" for "§ 62", "63-2026" for "§ 63/2026"."""
     return build_anchor(label).removeprefix("p-")

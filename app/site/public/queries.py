@@ -86,21 +86,21 @@ class AwardRow(NamedTuple):
         return not self.published and self.outcome in domain.GRANTED and bool(self.award.headline)
 
 
-def _published(*conditions: ColumnElement[bool]) -> Label[bool]:
+def _has_published_minutes(*conditions: ColumnElement[bool]) -> Label[bool]:
     """Build an EXISTS column that is true for a meeting with published minutes."""
     frozen = aliased(MinutesVersion)
-    found = select(PublishedVersion.id).join(
+    statement = select(PublishedVersion.id).join(
         frozen, frozen.id == PublishedVersion.minutes_version_id
     )
-    return found.where(frozen.meeting_id == Meeting.id, *conditions).exists().label("published")
+    return statement.where(frozen.meeting_id == Meeting.id, *conditions).exists().label("published")
 
 
-def awards(
+def list_awards(
     session: Session,
     *,
     since: date | None = None,
     until: date | None = None,
-    records: Collection[int] | None = None,
+    record_ids: Collection[int] | None = None,
 ) -> list[AwardRow]:
     """List the outcomes of applications at meetings in a date range, latest first.
 
@@ -108,7 +108,7 @@ def awards(
 
     Cases with a confidentiality mark, and changes to them, are left out (rules O2, O3).
     """
-    sent_last = (
+    last_submission_number = (
         select(func.max(Submission.number))
         .where(Submission.application_id == Application.id)
         .correlate(Application)
@@ -128,7 +128,7 @@ def awards(
             func.coalesce(Application.granted_ore, 0).label("granted_ore"),
             Application.applied_ore,
             Submission.content["sections"]["initiative"]["summary"].as_string().label("summary"),
-            _published(),
+            _has_published_minutes(),
             Application.id.label("application_id"),
             Application.kind,
             TOPIC.label("topic"),
@@ -150,7 +150,10 @@ def awards(
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
         .outerjoin(
             Submission,
-            and_(Submission.application_id == Application.id, Submission.number == sent_last),
+            and_(
+                Submission.application_id == Application.id,
+                Submission.number == last_submission_number,
+            ),
         )
         .where(
             Application.outcome.is_not(None),
@@ -160,8 +163,8 @@ def awards(
     )
     if since is not None:
         statement = statement.where(Meeting.held_on >= since)
-    if records is not None:
-        statement = statement.where(RecordFile.record_id.in_(records))
+    if record_ids is not None:
+        statement = statement.where(RecordFile.record_id.in_(record_ids))
     if until is not None:
         statement = statement.where(Meeting.held_on <= until)
     return [
@@ -174,7 +177,7 @@ def awards(
     ]
 
 
-class NoticedRow(NamedTuple):
+class NoticeSubjectRow(NamedTuple):
     """What a notice is about, and whether the minutes can be read by everybody now."""
 
     posting_id: int
@@ -185,7 +188,9 @@ class NoticedRow(NamedTuple):
     published: bool
 
 
-def noticed(session: Session, postings: Collection[int], today: date) -> list[NoticedRow]:
+def list_notice_subjects(
+    session: Session, posting_ids: Collection[int], today: date
+) -> list[NoticeSubjectRow]:
     """List the meeting and §§ that each notice is about, and whether they are published."""
     statement = (
         select(
@@ -194,32 +199,34 @@ def noticed(session: Session, postings: Collection[int], today: date) -> list[No
             Meeting.day.label("meeting_on"),
             Posting.paragraphs,
             MinutesVersion.paragraph_id.is_not(None).label("immediate"),
-            _published(is_currently_published(today)),
+            _has_published_minutes(is_currently_published(today)),
         )
         .join(MinutesVersion, MinutesVersion.id == Posting.minutes_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
-        .where(Posting.id.in_(postings))
+        .where(Posting.id.in_(posting_ids))
         .order_by(Posting.id)
     )
-    return db.fetch_all(session, NoticedRow, statement)
+    return db.fetch_all(session, NoticeSubjectRow, statement)
 
 
-def subscription(session: Session, key: str) -> Subscription | None:
+def find_subscription_by_key(session: Session, key: str) -> Subscription | None:
     return session.scalar(select(Subscription).where(Subscription.key == key))
 
 
-def subscription_of(session: Session, email: str) -> Subscription | None:
+def find_subscription_by_email(session: Session, email: str) -> Subscription | None:
     """Find an address's subscription and lock it until the commit."""
     return session.scalar(select(Subscription).where(Subscription.email == email).with_for_update())
 
 
-def asked_since(session: Session, moment: datetime, *, place: str) -> int:
+def count_subscription_requests(session: Session, since_time: datetime, *, network: str) -> int:
     """Count the subscription requests from one network since a given time."""
-    since = select(func.count()).where(Subscription.place == place, Subscription.asked_at >= moment)
-    return session.scalar(since) or 0
+    statement = select(func.count()).where(
+        Subscription.place == network, Subscription.asked_at >= since_time
+    )
+    return session.scalar(statement) or 0
 
 
-def behind(session: Session) -> Sequence[Subscription]:
+def list_subscriptions_to_notify(session: Session) -> Sequence[Subscription]:
     """Lock and list the confirmed subscriptions that have not had the newest notice.
 
     Two workers never send the same e-mail: the second waits and then finds nothing.
@@ -234,17 +241,17 @@ def behind(session: Session) -> Sequence[Subscription]:
     ).all()
 
 
-def lapsed(session: Session, since: datetime | None) -> Sequence[Subscription]:
+def list_lapsed_subscriptions(session: Session, since: datetime | None) -> Sequence[Subscription]:
     """List subscriptions left unconfirmed since ``since``, and those whose e-mail fails.
 
     With None, list every subscription.
     """
     statement = select(Subscription)
     if since is not None:
-        refused = select(OutboxMessage.subject_id).where(
+        bounced_ids = select(OutboxMessage.subject_id).where(
             OutboxMessage.subject_type == Subscription.__tablename__,
             OutboxMessage.failed_at.is_not(None),
         )
-        never = and_(Subscription.told_until.is_(None), Subscription.asked_at < since)
-        statement = statement.where(or_(never, Subscription.id.in_(refused)))
+        is_unconfirmed = and_(Subscription.told_until.is_(None), Subscription.asked_at < since)
+        statement = statement.where(or_(is_unconfirmed, Subscription.id.in_(bounced_ids)))
     return session.scalars(statement).all()

@@ -24,7 +24,7 @@ from app.site.public.models import Subscription
 PATH = "/beslut/med-e-post/{key}"
 
 
-def ask(session: Session, *, email: str, place: str) -> None:
+def request_subscription(session: Session, *, email: str, network: str) -> None:
     """Send a confirmation e-mail to an address that asks to subscribe to decisions.
 
     The caller cannot tell whether the address has asked before or has reached its limit: the result
@@ -36,76 +36,91 @@ def ask(session: Session, *, email: str, place: str) -> None:
     if not organisation.get_charter(session).decisions_by_mail:
         raise DomainError("decisions.by_mail_off")
     now = clock.now()
-    since = now - domain.ASKING_WINDOW
-    if queries.asked_since(session, since, place=place) >= domain.ASKED_PER_PLACE:
+    since = now - domain.REQUEST_WINDOW
+    if (
+        queries.count_subscription_requests(session, since, network=network)
+        >= domain.MAX_REQUESTS_PER_NETWORK
+    ):
         raise LimitReached("decisions.asked_too_often")
     folded = normalize_email(email)
-    found = queries.subscription_of(session, folded)
-    quotas.spend(session, domain.FOLLOWS_PER_NETWORK, place)
+    subscription = queries.find_subscription_by_email(session, folded)
+    quotas.spend(session, domain.FOLLOWS_PER_NETWORK, network)
     quotas.spend(session, domain.FOLLOWS_IN_ALL, quotas.EVERYBODY)
-    if found is None:
-        found = Subscription(email=folded, key=secrets.token_urlsafe(32), told_until=None)
-        session.add(found)
-    elif found.asked_at >= since or not quotas.try_spend(
-        session, domain.FOLLOWS_PER_EMAIL, found.key
+    if subscription is None:
+        subscription = Subscription(email=folded, key=secrets.token_urlsafe(32), told_until=None)
+        session.add(subscription)
+    elif subscription.asked_at >= since or not quotas.try_spend(
+        session, domain.FOLLOWS_PER_EMAIL, subscription.key
     ):
         return  # Do not let anyone flood another person's mailbox
-    found.asked_at = now
-    found.place = place if found.told_until is None else ""
+    subscription.asked_at = now
+    subscription.place = network if subscription.told_until is None else ""
     session.flush()
     name = organisation.get_association(session).name
-    notifications.queue_confirmation_request(session, found, link=_link(found), association=name)
+    notifications.queue_confirmation_request(
+        session, subscription, link=_build_subscription_url(subscription), association=name
+    )
 
 
-def _link(subscription: Subscription) -> str:
+def _build_subscription_url(subscription: Subscription) -> str:
     return settings.absolute_url(PATH.format(key=subscription.key))
 
 
-def confirm(session: Session, *, key: str) -> None:
+def confirm_subscription(session: Session, *, key: str) -> None:
     """Activate the subscription with this key; raise NotFound if there is none."""
-    found = db.or_404(queries.subscription(session, key))
-    if found.told_until is None:
-        found.told_until, found.place = clock.now(), ""
+    subscription = db.or_404(queries.find_subscription_by_key(session, key))
+    if subscription.told_until is None:
+        subscription.told_until, subscription.place = clock.now(), ""
 
 
-def leave(session: Session, *, key: str) -> None:
+def unsubscribe(session: Session, *, key: str) -> None:
     """Delete a subscription and the e-mails sent to it; raise NotFound if there is none."""
-    session.delete(db.or_404(queries.subscription(session, key)))
-    _forget_letters(session)
+    session.delete(db.or_404(queries.find_subscription_by_key(session, key)))
+    _delete_orphaned_emails(session)
 
 
-def _forget_letters(session: Session) -> None:
+def _delete_orphaned_emails(session: Session) -> None:
     session.flush()
-    left = select(Subscription.id)
-    outbox.delete_orphans(session, subject_type=Subscription.__tablename__, existing_ids=left)
+    remaining_ids = select(Subscription.id)
+    outbox.delete_orphans(
+        session, subject_type=Subscription.__tablename__, existing_ids=remaining_ids
+    )
 
 
-def tidy(session: Session) -> None:
+def delete_lapsed_subscriptions(session: Session) -> None:
     """Delete unconfirmed and undeliverable subscriptions. Run by the worker.
 
     Deletes all of them if the association no longer sends decisions by e-mail.
     """
-    wanted = organisation.get_charter(session).decisions_by_mail
-    for one in queries.lapsed(session, clock.now() - domain.ASKING_LASTS if wanted else None):
-        session.delete(one)
-    _forget_letters(session)
+    is_enabled = organisation.get_charter(session).decisions_by_mail
+    for subscription in queries.list_lapsed_subscriptions(
+        session, clock.now() - domain.CONFIRMATION_LINK_LIFETIME if is_enabled else None
+    ):
+        session.delete(subscription)
+    _delete_orphaned_emails(session)
 
 
-def queue_letters(session: Session) -> None:
+def queue_notice_emails(session: Session) -> None:
     """Queue an e-mail about each new notice to every subscriber. Run by the worker."""
-    waiting = queries.behind(session)
-    if not waiting:
+    subscriptions = queries.list_subscriptions_to_notify(session)
+    if not subscriptions:
         return
     notices = sorted(
-        notice_board.list_public_notices(session, clock.today()), key=lambda one: one.posted_at
+        notice_board.list_public_notices(session, clock.today()),
+        key=lambda posted_notice: posted_notice.posted_at,
     )
     name = organisation.get_association(session).name
-    for one in waiting:
-        since = one.told_until or clock.now()
+    for subscription in subscriptions:
+        since = subscription.told_until or clock.now()
         for notice in notices:
             if notice.posted_at > since:
-                address = f"{get_board_url()}/{notice.id}"
+                notice_url = f"{get_board_url()}/{notice.id}"
                 notifications.queue_notice(
-                    session, one, notice, address=address, link=_link(one), association=name
+                    session,
+                    subscription,
+                    notice,
+                    address=notice_url,
+                    link=_build_subscription_url(subscription),
+                    association=name,
                 )
-        one.told_until = max([since, *(notice.posted_at for notice in notices)])
+        subscription.told_until = max([since, *(notice.posted_at for notice in notices)])

@@ -10,26 +10,26 @@ from app.kernel.http import menu
 from app.kernel.http.authz import PUBLIC
 from app.kernel.jobs import worker
 from app.site.public import domain, routes, services
-from app.site.public.routes import by_mail  # adds its pages
+from app.site.public.routes import subscriptions  # adds its pages
 
 
 def init_app(app: Flask) -> None:
     errors.register_messages(domain.SENTENCES)
     app.register_blueprint(routes.front)
     app.register_blueprint(routes.pages)
-    read_at.subscribe(routes.read_at)
-    decided_at.subscribe(routes.decided_at)
-    decided_in.subscribe(routes.decided_in)
-    decisions_published.subscribe(routes.granted_pages)
-    worker.periodic_tasks.subscribe(services.queue_letters)
-    worker.periodic_tasks.subscribe(services.tidy)
-    for door, label, order in (
+    read_at.subscribe(routes.map_notice_links)
+    decided_at.subscribe(routes.list_notice_decisions)
+    decided_in.subscribe(routes.list_minutes_decisions)
+    decisions_published.subscribe(routes.map_announced_grant_urls)
+    worker.periodic_tasks.subscribe(services.queue_notice_emails)
+    worker.periodic_tasks.subscribe(services.delete_lapsed_subscriptions)
+    for section, label, order in (
         (menu.USER_MENU, menu.PUBLIC_PAGES, 74),
         (menu.PUBLIC_PAGES, "Beslut", 75),
     ):
         menu.add_item(
             app,
-            door,
+            section,
             label,
             "decisions.index",
             order=order,

@@ -28,7 +28,9 @@ def format_sender(session: Session) -> str:
     return "\n".join(filter(None, (association.name, association.email, association.telephone)))
 
 
-def _word_withheld(session: Session, request: RecordRequest, outcome: Outcome | None) -> str:
+def _describe_withheld_records(
+    session: Session, request: RecordRequest, outcome: Outcome | None
+) -> str:
     numbers = [record.number for record in queries.list_withheld_records(session, request.id)]
     if not numbers:
         return ""
@@ -36,13 +38,13 @@ def _word_withheld(session: Session, request: RecordRequest, outcome: Outcome | 
     return f"Följande handlingar lämnas inte ut{extent}: {join_words(numbers)}."
 
 
-def _word_earlier_answer(session: Session, request: RecordRequest) -> str:
+def _describe_earlier_answer(session: Session, request: RecordRequest) -> str:
     """Describe for the court what was refused, and when."""
     if request.answered_on is None or request.outcome is None:
         return ""
     return (
         f"Förbundet svarade den {format_day(request.answered_on)}: {_OPENINGS[request.outcome]} "
-        f"{_word_withheld(session, request, request.outcome)}"
+        f"{_describe_withheld_records(session, request, request.outcome)}"
     ).rstrip()
 
 
@@ -56,7 +58,7 @@ def build_answer(
         answer=answer,
         outcome=_OPENINGS[answer.outcome],
         numbers=numbers,
-        withheld=_word_withheld(session, request, answer.outcome),
+        withheld=_describe_withheld_records(session, request, answer.outcome),
     )
 
 
@@ -74,7 +76,7 @@ def build_decision(
 ) -> dict[str, Any]:
     """Build the template context of the written decision (UTLAMNANDEBESLUT)."""
     association = organisation.get_association(session)
-    appeal = domain.word_appeal(
+    appeal = domain.format_appeal_instructions(
         court=request.court,
         association=association.name,
         addresses=(*association.postal_address.splitlines(), association.email),
@@ -93,7 +95,7 @@ def build_decision(
         "inkom": format_day(request.received_on),
         "begaran": [
             *parse_prose(request.subject),
-            *parse_prose(_word_earlier_answer(session, request)),
+            *parse_prose(_describe_earlier_answer(session, request)),
         ],
         "att": list(decision.clauses),
         "bestammelse": request.provision,

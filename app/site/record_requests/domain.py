@@ -140,19 +140,21 @@ class Decision(NamedTuple):
     clauses: tuple[str, ...]
 
 
-def check_day(day: date, *, field: str, today: date, earliest: date = date.min) -> None:
+def require_valid_day(day: date, *, field: str, today: date, earliest: date = date.min) -> None:
     if day > today:
         raise DomainError("record_request.in_future", field=field, day=day)
     if day < earliest:
         raise DomainError("record_request.too_early", field=field, day=earliest)
 
 
-def check_delivery(delivery: Delivery, email: str) -> None:
+def require_email_for_delivery(delivery: Delivery, email: str) -> None:
     if delivery is Delivery.EMAIL and not email:
         raise DomainError("record_request.email_missing", field="email")
 
 
-def check_answer(answer: Answer, *, listed_ids: frozenset[int], has_uploads: bool) -> None:
+def require_consistent_answer(
+    answer: Answer, *, listed_ids: frozenset[int], has_uploads: bool
+) -> None:
     """Refuse an answer that says one thing and hands out another, or withholds without a ground."""
     has_content = bool(answer.record_ids) or has_uploads
     if answer.outcome is Outcome.GIVEN and answer.record_ids != listed_ids:
@@ -165,7 +167,7 @@ def check_answer(answer: Answer, *, listed_ids: frozenset[int], has_uploads: boo
         raise DomainError("record_request.held", field="outcome")
     if answer.outcome.withholds and not answer.provision.strip():
         raise DomainError("record_request.provision_missing", field="provision")
-    check_delivery(answer.delivery, answer.email)
+    require_email_for_delivery(answer.delivery, answer.email)
 
 
 def list_steps(
@@ -179,7 +181,7 @@ def list_steps(
     return tuple(step for step, is_waiting in waiting.items() if is_waiting)
 
 
-def word_refusal(outcome: Outcome) -> str:
+def format_refusal_clause(outcome: Outcome) -> str:
     """Return the att-sats of a delegated decision. It is notified to the board, so names nobody."""
     return {
         Outcome.PARTLY_GIVEN: "avslå begäran i de delar som inte har lämnats ut",
@@ -187,7 +189,9 @@ def word_refusal(outcome: Outcome) -> str:
     }.get(outcome, "avslå begäran")
 
 
-def word_appeal(*, court: str, association: str, addresses: tuple[str, ...]) -> tuple[str, ...]:
+def format_appeal_instructions(
+    *, court: str, association: str, addresses: tuple[str, ...]
+) -> tuple[str, ...]:
     """Return how to appeal: OSL 6 kap. 7–8 §§ and förvaltningslagen 43–44 §§.
 
     The association's usual text, about laglighetsprövning, does not apply to these decisions.

@@ -44,10 +44,15 @@ def select_awaited_record_ids() -> Select[int]:
     """Select the records of requests that wait, or were decided so lately that a court may ask."""
     is_recent = RecordRequest.decided_on > clock.today() - _APPEAL_MAY_LAST
     statement = select(RequestedRecord.record_id).join(RecordRequest)
-    appealed = select(RecordRequest.case_id).where(RecordRequest.appealed_on.is_not(None))
-    own = select(Record.id).where(Record.case_id.in_(appealed))  # to be forwarded to the court
+    appealed_case_ids = select(RecordRequest.case_id).where(RecordRequest.appealed_on.is_not(None))
+    appeal_record_ids = select(Record.id).where(
+        Record.case_id.in_(appealed_case_ids)
+    )  # to be forwarded to the court
     return select(
-        statement.where(_IS_WAITING | is_recent).union(own.correlate(None)).subquery().c[0]
+        statement.where(_IS_WAITING | is_recent)
+        .union(appeal_record_ids.correlate(None))
+        .subquery()
+        .c[0]
     )
 
 
@@ -57,12 +62,12 @@ def list_requests(session: Session) -> Sequence[RecordRequest]:
     return session.scalars(select(RecordRequest).order_by(*order)).all()
 
 
-def list_waiting(session: Session) -> Sequence[RecordRequest]:
-    return db.execute(session, _select_waiting()).scalars().all()
+def list_pending_requests(session: Session) -> Sequence[RecordRequest]:
+    return db.execute(session, _select_pending_requests()).scalars().all()
 
 
 @db.prepared
-def _select_waiting() -> db.Statement:
+def _select_pending_requests() -> db.Statement:
     return select(RecordRequest).where(_IS_WAITING).order_by(RecordRequest.id)
 
 
@@ -96,8 +101,8 @@ def list_deciders(session: Session) -> dict[int, str]:
 
 
 def find_last_court(session: Session) -> str:
-    named = select(RecordRequest.court).where(RecordRequest.court != "")
-    return session.scalar(named.order_by(RecordRequest.id.desc()).limit(1)) or ""
+    statement = select(RecordRequest.court).where(RecordRequest.court != "")
+    return session.scalar(statement.order_by(RecordRequest.id.desc()).limit(1)) or ""
 
 
 def _select_records(*conditions: ColumnElement[bool]) -> Select[Record]:
@@ -134,7 +139,9 @@ def list_erased_records(session: Session, request_id: int) -> Sequence[Record]:
     return session.scalars(statement.order_by(Record.id)).all()
 
 
-def list_unlisted(session: Session, request_id: int, ids: Collection[int]) -> Sequence[Record]:
+def list_unlisted_records(
+    session: Session, request_id: int, ids: Collection[int]
+) -> Sequence[Record]:
     return session.scalars(_select_records(Record.id.in_(ids), ~_is_listed(request_id))).all()
 
 

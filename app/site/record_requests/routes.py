@@ -64,7 +64,7 @@ def new() -> ViewResponse:
             **form.service_kwargs_except("file"),
         )
     ):
-        return _return_to(request.id, f"Begäran har diarienummer {request.case.number}.")
+        return _redirect_to_request(request.id, f"Begäran har diarienummer {request.case.number}.")
     return form.render("site/record_requests/new.html")
 
 
@@ -77,7 +77,7 @@ def show(record_request_id: int) -> ViewResponse:
     search = forms.SearchForm(http_request.args, meta={"csrf": False})
     hits = queries.search_records(session, request, search.text.data or "")
     form = forms.RecordsForm()
-    form.record_ids.choices = {str(record.id): _label_record(record) for record in hits}
+    form.record_ids.choices = {str(record.id): _format_record_label(record) for record in hits}
     messages = outbox.messages_about(
         session, subject_type=request.__tablename__, subject_id=request.id
     )
@@ -116,7 +116,7 @@ def act(record_request_id: int) -> ViewResponse:
     service, message = _ACTIONS.get(http_request.form.get("do", "")) or abort(400)
     form = Form()
     if form.run_on_submit(service, request_id=record_request_id):
-        return _return_to(record_request_id, message)
+        return _redirect_to_request(record_request_id, message)
     form.flash_errors()
     return redirect_to("record_requests.show", record_request_id=record_request_id)
 
@@ -129,7 +129,7 @@ def answer(record_request_id: int) -> ViewResponse:
     request = queries.get_request(session, record_request_id)
     records = queries.list_records(session, request.id)
     form = forms.AnswerForm(data=_suggest_delivery(request))
-    form.record_ids.choices = {str(record.id): _label_record(record) for record in records}
+    form.record_ids.choices = {str(record.id): _format_record_label(record) for record in records}
     uploads = forms.read_uploads(form.file)
     if form.validate_on_submit() and form.run_service(
         answering.answer_request,
@@ -139,7 +139,9 @@ def answer(record_request_id: int) -> ViewResponse:
         uploads=uploads,
         release_reason=form.release_reason.data or "",
     ):
-        return _return_to(request.id, _confirm_delivery("Svaret", form.delivery.data))
+        return _redirect_to_request(
+            request.id, _format_delivery_message("Svaret", form.delivery.data)
+        )
     return form.render(
         "site/record_requests/answer.html",
         record_request=request,
@@ -171,7 +173,9 @@ def decide(record_request_id: int) -> ViewResponse:
         forms.NEW_DELEGATION: "Nytt delegationsbeslut"
     }
     if form.validate_on_submit() and form.run_service(_send_decision, request.id, form):
-        return _return_to(request.id, _confirm_delivery("Beslutet", form.delivery.data))
+        return _redirect_to_request(
+            request.id, _format_delivery_message("Beslutet", form.delivery.data)
+        )
     return form.render(
         "site/record_requests/decide.html",
         record_request=request,
@@ -202,11 +206,11 @@ def appeal(record_request_id: int) -> ViewResponse:
         uploads=forms.read_uploads(form.file),
         **form.service_kwargs_except("file"),
     ):
-        return _return_to(request.id, "Överklagandet är diariefört.")
+        return _redirect_to_request(request.id, "Överklagandet är diariefört.")
     return form.render("site/record_requests/appeal.html", record_request=request)
 
 
-def _return_to(request_id: int, message: str) -> ViewResponse:
+def _redirect_to_request(request_id: int, message: str) -> ViewResponse:
     return flash_and_redirect(message, "record_requests.show", record_request_id=request_id)
 
 
@@ -215,13 +219,13 @@ def _suggest_delivery(request: RecordRequest) -> dict[str, Any]:
     return {"email": request.email, "delivery": delivery}
 
 
-def _confirm_delivery(document: str, delivery: Delivery) -> str:
+def _format_delivery_message(document: str, delivery: Delivery) -> str:
     if delivery is Delivery.EMAIL:
         return f"{document} är diariefört och skickas med e-post."
     return f"{document} är diariefört. Hämta det nedan och lämna det till den som har frågat."
 
 
-def _label_record(record: Record) -> str:
+def _format_record_label(record: Record) -> str:
     return f"{record.number} {record.content}"
 
 
@@ -238,7 +242,7 @@ def _describe_record(record: Record) -> str:
 
 def list_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """List a task per pending step, due from its first day (TF 2 kap. 15 and 16 §§)."""
-    requests = queries.list_waiting(session) if actor.may(HANDLE_REQUESTS) else ()
+    requests = queries.list_pending_requests(session) if actor.may(HANDLE_REQUESTS) else ()
     return [
         Task(
             f"{_TASKS[step][0]}, dnr {request.case.number}",
@@ -259,7 +263,7 @@ def _get_due_day(request: RecordRequest, step: Step) -> date | None:
 def list_deadlines(session: Session) -> dict[int, CaseDeadline]:
     return {
         request.case_id: CaseDeadline(domain.STEP_LABELS[request.steps[0]])
-        for request in queries.list_waiting(session)
+        for request in queries.list_pending_requests(session)
     }
 
 

@@ -22,7 +22,7 @@ def _build_document(title: str, subtitle: str, state: str, *chapters: Chapter) -
     return WholeDocument(title, title, clock.today(), chapters, subtitle=subtitle, state=state)
 
 
-def _describe_elsewhere(session: Session) -> Chapter:
+def _build_external_records_chapter(session: Session) -> Chapter:
     text = organisation.get_charter(session).records_kept_elsewhere
     return Chapter("Handlingar utanför Klubba", (text or _MISSING,))
 
@@ -35,7 +35,7 @@ def _describe_contact(session: Session) -> str:
 
 def build_plan(session: Session) -> WholeDocument:
     terms, charter = queries.get_terms(session), organisation.get_charter(session)
-    rows = [(kind.name, *domain.word_plan_line(kind, terms)) for kind in KINDS]
+    rows = [(kind.name, *domain.describe_plan_line(kind, terms)) for kind in KINDS]
     effects = [(kind.name, kind.disposal.effect) for kind in KINDS if kind.disposal]
     return _build_document(
         "Dokumenthanteringsplan",
@@ -65,14 +65,14 @@ def build_plan(session: Session) -> WholeDocument:
                 _build_table("Vad en gallring omfattar", ("Handlingar", "Omfattning"), effects),
             ),
         ),
-        _describe_elsewhere(session),
+        _build_external_records_chapter(session),
     )
 
 
 def build_description(session: Session) -> WholeDocument:
     terms, charter = queries.get_terms(session), organisation.get_charter(session)
     members = ", ".join(member.name for member in organisation.list_members(session, clock.today()))
-    rows = [(kind.name, kind.purpose, domain.word_term(kind, terms)) for kind in KINDS]
+    rows = [(kind.name, kind.purpose, domain.describe_term(kind, terms)) for kind in KINDS]
     on_web = " Diariet finns också på förbundets webbplats." if charter.register_on_web else ""
     return _build_document(
         "Beskrivning av allmänna handlingar",
@@ -113,7 +113,7 @@ def build_description(session: Session) -> WholeDocument:
             "Handlingar i Klubba",
             (_build_table("Typer av handlingar", ("Handlingar", "Ändamål", "Bevarande"), rows),),
         ),
-        _describe_elsewhere(session),
+        _build_external_records_chapter(session),
     )
 
 
@@ -143,7 +143,7 @@ def build_processing_record(session: Session) -> WholeDocument:
                 ("Registrerade", kind.subjects),
                 ("Personuppgifter", kind.data),
                 ("Mottagare", kind.readers),
-                ("Lagringstid", domain.word_term(kind, terms)),
+                ("Lagringstid", domain.describe_term(kind, terms)),
             ),
         )
         for kind in KINDS
@@ -154,5 +154,5 @@ def build_processing_record(session: Session) -> WholeDocument:
         "Underlag att granska",
         Chapter("Ansvar och säkerhet", (_build_table("Gemensamt", columns, parties),)),
         Chapter("Behandlingar i Klubba", tables),
-        _describe_elsewhere(session),
+        _build_external_records_chapter(session),
     )

@@ -42,9 +42,11 @@ def index() -> ViewResponse:
     terms = queries.get_terms(session)
     return render_template(
         "site/retention/index.html",
-        rows=[(kind, domain.word_term(kind, terms)) for kind in KINDS],
+        rows=[(kind, domain.describe_term(kind, terms)) for kind in KINDS],
         terms=terms,
-        due_counts={key: len(due.list_due(session, key, term)) for key, term in terms.items()},
+        due_counts={
+            key: len(due.list_due_items(session, key, term)) for key, term in terms.items()
+        },
         max_items=due.MAX_ITEMS,
         review_year=year if queries.is_review_due(session, year) else None,
         may_keep=require_actor().may(KEEP_RETENTION),
@@ -95,11 +97,11 @@ def dispose(record_kind: str) -> ViewResponse:
     terms = queries.get_terms(session)
     if key not in terms:
         return redirect_to("retention.edit_term", record_kind=key)
-    items = due.list_due(session, key, terms[key])
+    items = due.list_due_items(session, key, terms[key])
     form = DisposalForm()
     form.item_ids.choices = {str(item.id): item.label for item in items}
     if form.validate_on_submit() and form.run_service(
-        disposing.dispose,
+        disposing.dispose_items,
         actor=actor,
         key=key,
         item_ids=form.item_ids.data or (),
@@ -111,7 +113,7 @@ def dispose(record_kind: str) -> ViewResponse:
         "site/retention/dispose.html",
         kind=kind,
         term=terms[key],
-        term_words=domain.word_term(kind, terms),
+        term_words=domain.describe_term(kind, terms),
         notes={str(item.id): item.note for item in items},
         has_more=len(items) == due.MAX_ITEMS,
         sha256=disposing.hash_items(key, items),

@@ -65,20 +65,22 @@ def extract_text(content: bytes, media_type: str) -> FileText:
 
 def _collect_pages(source: Iterator[Page], pages: list[Page]) -> str:
     """Append pages until a limit is reached; return a message on what was left out."""
-    room = MAX_CHARACTERS
+    characters_left = MAX_CHARACTERS
     for page in source:
         if len(pages) == MAX_PAGES:
             return f"Filen är för lång. Texten från {page.label} läses inte."
-        if len(page.text) > room:
-            whole_lines = page.text[:room].rpartition("\n")[0]  # half a personnummer is not masked
+        if len(page.text) > characters_left:
+            whole_lines = page.text[:characters_left].rpartition("\n")[
+                0
+            ]  # half a personnummer is not masked
             pages.append(page._replace(text=whole_lines))
             return f"Filen är för lång. Texten läses till mitten av {page.label or 'filen'}."
         pages.append(page)
-        room -= len(page.text)
+        characters_left -= len(page.text)
     return ""
 
 
-def flatten(content: bytes) -> bytes:
+def try_flatten_pdf(content: bytes) -> bytes:
     """Flatten a PDF's form fields and hidden layers; return it unchanged if damaged."""
     with suppress(PdfDamaged):
         return flatten_pdf(content)
@@ -86,7 +88,7 @@ def flatten(content: bytes) -> bytes:
 
 
 def _read_pdf(content: bytes) -> Iterator[Page]:
-    content = flatten(content)
+    content = try_flatten_pdf(content)
     with PDFIUM_LOCK, closing(pypdfium2.PdfDocument(content)) as pdf:
         count = min(len(pdf), MAX_PAGES + 1)
         pages = [_read_pdf_page(pdf, index) for index in range(count)]

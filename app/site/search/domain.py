@@ -81,7 +81,7 @@ GROUPS = (
 GROUP_OF = {kind: group for group in GROUPS for kind in group.kinds}
 
 
-class Told(NamedTuple):
+class SearchDocument(NamedTuple):
     """The searchable text of one object, used both to index it and to show a hit.
 
     ``name`` is its own number or label, ``note`` where it belongs, and ``place`` the parts of its
@@ -109,7 +109,7 @@ class Weight(IntEnum):
     TEXT, HEADING, NAME = 3, 6, 9
 
 
-class Piece(NamedTuple):
+class TextPiece(NamedTuple):
     """A piece of text, and whether it matched the search."""
 
     text: str
@@ -120,27 +120,31 @@ Span = tuple[int, int]
 _BEFORE, _LONGEST = 20, 140  # letters before the first hit, and in all
 
 
-def marked(text: str, hits: Iterable[Span]) -> list[Piece]:
+def highlight_hits(text: str, hits: Iterable[Span]) -> list[TextPiece]:
     """Split a text into pieces, with each hit as a piece of its own."""
-    pieces, at = [], 0
+    pieces, position = [], 0
     for start, end in hits:
-        pieces += [Piece(text[at:start]), Piece(text[start:end], hit=True)]
-        at = end
-    return [piece for piece in [*pieces, Piece(text[at:])] if piece.text]
+        pieces += [TextPiece(text[position:start]), TextPiece(text[start:end], hit=True)]
+        position = end
+    return [piece for piece in [*pieces, TextPiece(text[position:])] if piece.text]
 
 
-def passage(text: str, hits: Sequence[Span]) -> list[Piece]:
+def build_excerpt(text: str, hits: Sequence[Span]) -> list[TextPiece]:
     """Build a highlighted excerpt around the first hit, or from the start if none."""
-    first = hits[0][0] if hits else 0
-    start = text.rfind(" ", 0, first - _BEFORE) + 1 if first > _BEFORE else 0
+    first_hit = hits[0][0] if hits else 0
+    start = text.rfind(" ", 0, first_hit - _BEFORE) + 1 if first_hit > _BEFORE else 0
     cut = text.rfind(" ", start, start + _LONGEST) if len(text) > start + _LONGEST else len(text)
     end = max(cut, hits[0][1] if hits else start + _LONGEST // 2)
-    inside = [(one - start, two - start) for one, two in hits if start <= one and two <= end]
-    pieces = marked(text[start:end], inside)
+    excerpt_hits = [
+        (hit_start - start, hit_end - start)
+        for hit_start, hit_end in hits
+        if start <= hit_start and hit_end <= end
+    ]
+    pieces = highlight_hits(text[start:end], excerpt_hits)
     return [
-        *([Piece("… ")] if start else []),
+        *([TextPiece("… ")] if start else []),
         *pieces,
-        *([Piece(" …")] if end < len(text) else []),
+        *([TextPiece(" …")] if end < len(text) else []),
     ]
 
 

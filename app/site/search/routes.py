@@ -19,7 +19,7 @@ from app.kernel.http.authz import PUBLIC, current_actor, requires
 from app.kernel.http.web import ViewResponse
 from app.kernel.text import cleaning
 from app.kernel.text.lemmas import WordToken
-from app.site.public.routes import announced_grants
+from app.site.public.routes import list_announced_grants
 from app.site.search import queries, services
 from app.site.search.domain import (
     GROUP_OF,
@@ -27,10 +27,10 @@ from app.site.search.domain import (
     Group,
     Holder,
     Kind,
-    Piece,
-    Told,
-    marked,
-    passage,
+    SearchDocument,
+    TextPiece,
+    build_excerpt,
+    highlight_hits,
 )
 from app.site.search.queries import files
 
@@ -38,7 +38,7 @@ log = logging.getLogger(__name__)
 
 pages = Blueprint("search", __name__)
 
-_MOST_PAGES = 10_000
+_MAX_PAGES = 10_000
 _TEMPLATE = "site/search/index.html"
 
 
@@ -48,9 +48,9 @@ class Hit(NamedTuple):
     kind: str
     href: str
     name: str
-    heading: list[Piece]
-    passage: list[Piece]
-    told: Told
+    heading: list[TextPiece]
+    passage: list[TextPiece]
+    told: SearchDocument
 
 
 @pages.get("/sok")
@@ -59,8 +59,10 @@ def index() -> ViewResponse:
     """Show the search results that contain every word and that the user may read."""
     session, actor = db.session(), current_actor()
     text = cleaning.clean_query(request.args.get("q"))
-    page = min(max(1, request.args.get("sida", 1, type=int)), _MOST_PAGES)
-    group = next((one for one in GROUPS if one.key == request.args.get("visa")), None)
+    page = min(max(1, request.args.get("sida", 1, type=int)), _MAX_PAGES)
+    group = next(
+        (candidate for candidate in GROUPS if candidate.key == request.args.get("visa")), None
+    )
     if text:
         try:
             rate_limits.count_request(rate_limits.SEARCHES)
@@ -71,27 +73,29 @@ def index() -> ViewResponse:
     if text and actor and queries.list_stale(session):  # only drafts are stale
         is_behind = not _refresh_index()
         session = db.session()
-    words = queries.wanted(session, text)
-    found = queries.find(session, actor, words, group.kinds if group else (), page=page)
-    numbers = {one: sum(found.numbers[kind] for kind in one.kinds) for one in GROUPS}
-    total = numbers[group] if group else found.numbers.total()
+    words = queries.parse_query(session, text)
+    results = queries.search_index(session, actor, words, group.kinds if group else (), page=page)
+    counts_by_group = {
+        kind_group: sum(results.numbers[kind] for kind in kind_group.kinds) for kind_group in GROUPS
+    }
+    total = counts_by_group[group] if group else results.numbers.total()
     progress = files.get_progress(session) if KEEP_REGISTER.allows(actor) else None
-    here: dict[str, Any] = {"q": text, "visa": group.key if group else None}
+    url_args: dict[str, Any] = {"q": text, "visa": group.key if group else None}
     return render_template(
         _TEMPLATE,
         text=text,
         asked=bool(words),
-        hits=[_hit(kind, told, words) for kind, told in found.hits],
-        announced=_announced(words) if words and not actor and page == 1 else [],
+        hits=[_build_hit(kind, document, words) for kind, document in results.hits],
+        announced=_search_announced_grants(words) if words and not actor and page == 1 else [],
         total=total,
-        everywhere=found.numbers.total(),
-        choices=list(_choices(text, group, numbers)),
-        newer=url_for("search.index", sida=page - 1, **here) if page > 1 else None,
-        older=url_for("search.index", sida=page + 1, **here)
-        if total > page * queries.PAGE
+        everywhere=results.numbers.total(),
+        choices=list(_list_filter_choices(text, group, counts_by_group)),
+        newer=url_for("search.index", sida=page - 1, **url_args) if page > 1 else None,
+        older=url_for("search.index", sida=page + 1, **url_args)
+        if total > page * queries.PAGE_SIZE
         else None,
         page=page,
-        whole=queries.whole(session),
+        whole=queries.is_backfill_complete(session),
         is_behind=is_behind,
         progress=progress,
         incomplete=files.list_incomplete(session) if progress and not words else [],
@@ -111,101 +115,120 @@ def _refresh_index() -> bool:
     return True
 
 
-def _announced(words: list[WordToken]) -> list[DecisionLine]:
+def _search_announced_grants(words: list[WordToken]) -> list[DecisionLine]:
     """List the matching grants that are announced but not yet in published minutes."""
     return [
         line
-        for line in announced_grants(db.session())
-        if all(queries.spans(f"{line.when} {line.text} {line.note}", [word]) for word in words)
+        for line in list_announced_grants(db.session())
+        if all(
+            queries.find_match_spans(f"{line.when} {line.text} {line.note}", [word])
+            for word in words
+        )
     ]
 
 
-def _choices(
-    text: str, chosen: Group | None, numbers: Mapping[Group, int]
+def _list_filter_choices(
+    text: str, chosen: Group | None, counts_by_group: Mapping[Group, int]
 ) -> Iterator[dict[str, Any]]:
     """Yield the filter links: one for all hits, and one for each group with hits."""
-    some = [(one, number) for one, number in numbers.items() if number or one is chosen]
-    if len(some) > 1 or chosen:
-        for one, number in [(None, sum(numbers.values())), *some]:
+    nonempty_groups = [
+        (group, number) for group, number in counts_by_group.items() if number or group is chosen
+    ]
+    if len(nonempty_groups) > 1 or chosen:
+        for group, number in [(None, sum(counts_by_group.values())), *nonempty_groups]:
             yield {
-                "label": one.many if one else "Allt",
+                "label": group.many if group else "Allt",
                 "count": number,
-                "href": url_for("search.index", q=text, visa=one.key if one else None),
-                "current": one is chosen,
+                "href": url_for("search.index", q=text, visa=group.key if group else None),
+                "current": group is chosen,
             }
 
 
-def _hit(kind: Kind, told: Told, words: list[WordToken]) -> Hit:
+def _build_hit(kind: Kind, document: SearchDocument, words: list[WordToken]) -> Hit:
     # What the case number or § is stands before the heading; a passage is shown on one line.
-    body = " · ".join(" ".join(line.split()) for line in told.text.splitlines() if line.strip())
+    body = " · ".join(" ".join(line.split()) for line in document.text.splitlines() if line.strip())
     if kind is Kind.FILE:  # its lines are those of the page, and often end within a sentence
-        body = told.text.replace("\n", " ")
-        spans = queries.spans(told.text, words) or queries.spans(body, words)
+        body = document.text.replace("\n", " ")
+        spans = queries.find_match_spans(document.text, words) or queries.find_match_spans(
+            body, words
+        )
     else:
-        spans = queries.spans(body, words)
-    shown = body if spans or not told.note else told.note
+        spans = queries.find_match_spans(body, words)
+    excerpt_text = body if spans or not document.note else document.note
     return Hit(
-        "Utkast" if told.draft else told.label or GROUP_OF[kind].one,
-        _ADDRESSES[kind](told),
-        told.name,
-        marked(told.heading, queries.spans(told.heading, words)),
-        passage(shown, spans if shown is body else queries.spans(shown, words)),
-        told,
+        "Utkast" if document.draft else document.label or GROUP_OF[kind].one,
+        _URL_BUILDERS[kind](document),
+        document.name,
+        highlight_hits(document.heading, queries.find_match_spans(document.heading, words)),
+        build_excerpt(
+            excerpt_text,
+            spans if excerpt_text is body else queries.find_match_spans(excerpt_text, words),
+        ),
+        document,
     )
 
 
-def _minutes(told: Told) -> str:
-    day, name = told.place
+def _build_minutes_url(document: SearchDocument) -> str:
+    day, name = document.place
     anchor = name.replace("§", "").strip().replace(" ", "-").replace("/", "-")
     return url_for("minutes.read", day=day, _anchor=f"p{anchor}" if anchor else None)
 
 
-def _call(told: Told) -> str:
-    writes = MANAGE_CALLS.allows(current_actor())
-    return url_for("applications.call" if writes else "funding.public_call", call_id=told.id)
+def _call(document: SearchDocument) -> str:
+    can_manage = MANAGE_CALLS.allows(current_actor())
+    return url_for(
+        "applications.call" if can_manage else "funding.public_call", call_id=document.id
+    )
 
 
-def _agenda(told: Told) -> str:
-    day, *item = told.place
+def _build_agenda_url(document: SearchDocument) -> str:
+    day, *item = document.place
     return url_for("meetings.workspace", day=day, _anchor=f"rubrik-{item[0]}" if item else None)
 
 
-def _file(told: Told) -> str:
-    match told.place:
+def _build_file_url(document: SearchDocument) -> str:
+    match document.place:
         case Holder.RECORD, case_id, serial:
-            return url_for("registry.file", case_id=case_id, serial=serial, file_version_id=told.id)
+            return url_for(
+                "registry.file", case_id=case_id, serial=serial, file_version_id=document.id
+            )
         case Holder.ANNEX, day, number:
             return url_for("meetings.annex", day=day, number=number)
-    return url_for("earlier.file", minutes_id=told.place[1], file_version_id=told.id)
+    return url_for("earlier.file", minutes_id=document.place[1], file_version_id=document.id)
 
 
-_ADDRESSES: Mapping[Kind, Callable[[Told], str]] = {
-    Kind.MEETING: lambda told: url_for("meetings.workspace", day=told.place[0]),
-    Kind.PARAGRAPH: _minutes,
-    Kind.EARLIER_MEETING: lambda told: url_for("earlier.read", minutes_id=told.id),
-    Kind.EARLIER_PARAGRAPH: lambda told: url_for(
-        "earlier.read", minutes_id=told.place[0], _anchor=f"p{told.place[1]}"
+_URL_BUILDERS: Mapping[Kind, Callable[[SearchDocument], str]] = {
+    Kind.MEETING: lambda document: url_for("meetings.workspace", day=document.place[0]),
+    Kind.PARAGRAPH: _build_minutes_url,
+    Kind.EARLIER_MEETING: lambda document: url_for("earlier.read", minutes_id=document.id),
+    Kind.EARLIER_PARAGRAPH: lambda document: url_for(
+        "earlier.read", minutes_id=document.place[0], _anchor=f"p{document.place[1]}"
     ),
-    Kind.DELEGATED: lambda told: url_for("delegation.decision", decision_id=told.id),
-    Kind.PER_CAPSULAM: lambda told: url_for("per_capsulam.decision", decision_id=told.id),
-    Kind.ITEM: _agenda,
-    Kind.SUMMONS: _agenda,
-    Kind.CASE: lambda told: url_for("registry.case", case_id=told.id),
-    Kind.RECORD: lambda told: url_for(
-        "registry.case", case_id=told.place[0], _anchor=f"handling-{told.place[1]}"
+    Kind.DELEGATED: lambda document: url_for("delegation.decision", decision_id=document.id),
+    Kind.PER_CAPSULAM: lambda document: url_for("per_capsulam.decision", decision_id=document.id),
+    Kind.ITEM: _build_agenda_url,
+    Kind.SUMMONS: _build_agenda_url,
+    Kind.CASE: lambda document: url_for("registry.case", case_id=document.id),
+    Kind.RECORD: lambda document: url_for(
+        "registry.case", case_id=document.place[0], _anchor=f"handling-{document.place[1]}"
     ),
-    Kind.APPLICATION: lambda told: url_for("applications.workspace", application_id=told.id),
-    Kind.INITIATIVE: lambda told: url_for("followup.initiative", initiative_id=told.id),
-    Kind.REPORT: lambda told: url_for(
-        "reports.report", initiative_id=told.place[0], number=told.place[1]
+    Kind.APPLICATION: lambda document: url_for(
+        "applications.workspace", application_id=document.id
     ),
-    Kind.REQUISITION: lambda told: url_for(
-        "requisitions.show", initiative_id=told.place[0], number=told.place[1]
+    Kind.INITIATIVE: lambda document: url_for("followup.initiative", initiative_id=document.id),
+    Kind.REPORT: lambda document: url_for(
+        "reports.report", initiative_id=document.place[0], number=document.place[1]
+    ),
+    Kind.REQUISITION: lambda document: url_for(
+        "requisitions.show", initiative_id=document.place[0], number=document.place[1]
     ),
     Kind.CALL: _call,
-    Kind.FILE: _file,
-    Kind.PERSON: lambda told: url_for("accounts.person", person_id=told.id),
-    Kind.PUBLISHED: lambda told: url_for(
-        "published.newest", year=told.place[0].year, day=told.place[0], _anchor=told.place[1]
+    Kind.FILE: _build_file_url,
+    Kind.PERSON: lambda document: url_for("accounts.person", person_id=document.id),
+    Kind.PUBLISHED: lambda document: url_for(
+        "published.newest",
+        year=document.place[0].year,
+        day=document.place[0],
+        _anchor=document.place[1],
     ),
 }

@@ -17,7 +17,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.cli.add_command(commands)
     paragraph_autosaved.subscribe(services.postpone_paragraph)
-    worker.long_jobs.subscribe(services.fill_some)
+    worker.long_jobs.subscribe(services.run_backfill_round)
     worker.long_jobs.subscribe(read_files)
     worker.long_jobs.subscribe(read_scans)
     conditions.health_checks.subscribe(files.check_scans)
@@ -47,7 +47,7 @@ def fill() -> None:
     """Index everything that is missing, and retry files that could not be read."""
     from app.site.search.services import reading  # noqa: PLC0415
 
-    click.echo(f"Sökningen har gått igenom {services.fill()} poster som inte var med.")
+    click.echo(f"Sökningen har gått igenom {services.backfill()} poster som inte var med.")
     with db.new_transaction() as session:
         files.retry_failed(session)
     for label, step in (

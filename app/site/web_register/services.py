@@ -9,7 +9,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.database import audit_log
 from app.site.web_register import queries
 
-_log = audit_log.Recorder("web_register")
+_record_audit = audit_log.Recorder("web_register")
 
 
 def choose_public_records(
@@ -25,4 +25,4 @@ def choose_public_records(
         record.is_public = not record.is_public
         action, verb = ("show", "visade") if record.is_public else ("hide", "dolde")
         sentence = f"{verb} handling {record.number} i det publika diariet"
-        _log(session, actor, record.case, action, sentence)
+        _record_audit(session, actor, record.case, action, sentence)

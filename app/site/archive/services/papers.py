@@ -40,7 +40,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True)
-class Other:
+class CompanionFile:
     """A file that is archived beside the archival PDF."""
 
     file: FileVersion
@@ -54,7 +54,7 @@ class Paper(domain.RecordFacts):
 
     source: FileVersion
     sealed: bool
-    others: tuple[Other, ...]
+    others: tuple[CompanionFile, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,7 +71,7 @@ class Bundle:
     marks: tuple[domain.MarkFacts, ...] = ()
 
 
-def mark_of(case: Case) -> domain.MarkFacts:
+def build_confidentiality_mark(case: Case) -> domain.MarkFacts:
     """Return the confidentiality mark of a case (rule O3)."""
     return domain.MarkFacts(
         regulation=case.confidentiality_provision,
@@ -80,27 +80,39 @@ def mark_of(case: Case) -> domain.MarkFacts:
     )
 
 
-def _main_signatory(printed: str) -> domain.AgentFacts:
+def _parse_main_signatory(name_and_role: str) -> domain.AgentFacts:
     """Parse "Bo Almqvist, ordförande" into a main signatory; the role may be empty."""
-    name, _, role = printed.partition(", ")
+    name, _, role = name_and_role.partition(", ")
     return domain.AgentFacts("main_signatory", name, role)
 
 
-_AS_MADE = "Beslutet i original (Word)"
+_ORIGINAL_DECISION_LABEL = "Beslutet i original (Word)"
 
 
-def outside(session: Session, year: int) -> Iterator[Bundle]:
+def list_decision_bundles(session: Session, year: int) -> Iterator[Bundle]:
     """Yield a bundle for each of the year's decisions made outside meetings."""
-    for one in delegated.list_decisions(session, year=year):
-        yield _bundle(_delegated(one), one.body.name, one.case, one.label)
-    for asked in per_capsulam.list_questions(session, drafts=False):
-        file, day = asked.file_version, asked.decided_on
-        if asked.year == year and file and day:
-            paper = _per_capsulam(asked, file, day)
-            yield _bundle(paper, asked.body.name, asked.case, asked.label)
+    for delegated_decision in delegated.list_decisions(session, year=year):
+        yield _build_single_paper_bundle(
+            _build_delegated_paper(delegated_decision),
+            delegated_decision.body.name,
+            delegated_decision.case,
+            delegated_decision.label,
+        )
+    for per_capsulam_decision in per_capsulam.list_questions(session, drafts=False):
+        file, day = per_capsulam_decision.file_version, per_capsulam_decision.decided_on
+        if per_capsulam_decision.year == year and file and day:
+            paper = _build_per_capsulam_paper(per_capsulam_decision, file, day)
+            yield _build_single_paper_bundle(
+                paper,
+                per_capsulam_decision.body.name,
+                per_capsulam_decision.case,
+                per_capsulam_decision.label,
+            )
 
 
-def _bundle(paper: Paper, body_name: str, case: Case | None, label: str) -> Bundle:
+def _build_single_paper_bundle(
+    paper: Paper, body_name: str, case: Case | None, label: str
+) -> Bundle:
     return Bundle(
         key=f"outside {paper.key}",
         title=paper.title,
@@ -109,107 +121,150 @@ def _bundle(paper: Paper, body_name: str, case: Case | None, label: str) -> Bund
         held_on=paper.decided_on,
         case_number=case.number if case else "",
         papers=(paper,),
-        marks=(mark_of(case),) if case and case.confidentiality_provision else (),
+        marks=(build_confidentiality_mark(case),)
+        if case and case.confidentiality_provision
+        else (),
     )
 
 
-def _notified(where: str | None, day: object) -> list[str]:
-    return [f"Anmält {day}, {where}"] if where else []
+def _format_notification_notes(notified_in: str | None, day: object) -> list[str]:
+    return [f"Anmält {day}, {notified_in}"] if notified_in else []
 
 
-def _delegated(one: DelegatedDecision) -> Paper:
+def _build_delegated_paper(decision: DelegatedDecision) -> Paper:
     """Build the paper of a delegated or urgent chair's decision (rules F17/K16)."""
-    file = one.file_version
+    file = decision.file_version
     return Paper(
-        key=f"delegated_decision {one.id}",
+        key=f"delegated_decision {decision.id}",
         kind=domain.RecordKind.DELEGATED,
-        title=f"{one.label}: {one.heading}",
-        decided_on=one.decided_on,
+        title=f"{decision.label}: {decision.heading}",
+        decided_on=decision.decided_on,
         source=file,
         sealed=False,
-        others=(Other(file, "original", _AS_MADE),),
+        others=(CompanionFile(file, "original", _ORIGINAL_DECISION_LABEL),),
         created=file.created_at,
-        agents=(_main_signatory(one.decided_by),),
-        acts=(domain.ActFacts(one.ground, "beslut", (("decision_date", one.decided_on),)),),
-        notes=(*one.clauses, *_notified(one.notified_in, one.notified_on)),
+        agents=(_parse_main_signatory(decision.decided_by),),
+        acts=(
+            domain.ActFacts(decision.ground, "beslut", (("decision_date", decision.decided_on),)),
+        ),
+        notes=(
+            *decision.clauses,
+            *_format_notification_notes(decision.notified_in, decision.notified_on),
+        ),
         sha256=file.sha256,
     )
 
 
-def _per_capsulam(one: PerCapsulamDecision, file: FileVersion, day: date) -> Paper:
+def _build_per_capsulam_paper(decision: PerCapsulamDecision, file: FileVersion, day: date) -> Paper:
     """Build the paper of a per capsulam decision, with its voters (rule PC)."""
-    carried = "Frågan bifölls" if one.carried else "Frågan avslogs"
+    outcome = "Frågan bifölls" if decision.carried else "Frågan avslogs"
     return Paper(
-        key=f"per_capsulam_decision {one.id}",
+        key=f"per_capsulam_decision {decision.id}",
         kind=domain.RecordKind.PER_CAPSULAM,
-        title=f"{one.label}: {one.heading}",
+        title=f"{decision.label}: {decision.heading}",
         decided_on=day,
         source=file,
         sealed=True,
-        others=(Other(file, "original", _AS_MADE),),
+        others=(CompanionFile(file, "original", _ORIGINAL_DECISION_LABEL),),
         created=file.created_at,
-        agents=tuple(domain.AgentFacts("other_signatory", v.name, v.role) for v in one.voters),
-        acts=(domain.ActFacts(f"{carried} per capsulam", "beslut", (("decision_date", day),)),),
-        notes=(*one.clauses, *_notified(one.notified_in, one.notified_on)),
+        agents=tuple(
+            domain.AgentFacts("other_signatory", voter.name, voter.role)
+            for voter in decision.voters
+        ),
+        acts=(domain.ActFacts(f"{outcome} per capsulam", "beslut", (("decision_date", day),)),),
+        notes=(
+            *decision.clauses,
+            *_format_notification_notes(decision.notified_in, decision.notified_on),
+        ),
         e_signed=True,
-        sha256=one.frozen_sha256 or "",
+        sha256=decision.frozen_sha256 or "",
     )
 
 
-def bundles(session: Session, year: int) -> list[Bundle]:
+def list_bundles(session: Session, year: int) -> list[Bundle]:
     """List everything to archive for the year, in chronological order."""
-    versions = queries.attested_versions(session, year)
+    versions = queries.list_attested_versions(session, year)
     meetings = [
-        _meeting(session, list(own))
-        for _, own in groupby(versions, key=lambda version: version.meeting_id)
+        _build_meeting_bundle(session, list(meeting_versions))
+        for _, meeting_versions in groupby(versions, key=lambda version: version.meeting_id)
     ]
-    found = [*meetings, *outside(session, year), *_earlier(session, year)]
-    found += [_year_document(session, one) for one in annual.list_final_documents(session, year)]
-    return sorted(found, key=lambda one: (one.held_on, one.key))
+    all_bundles = [
+        *meetings,
+        *list_decision_bundles(session, year),
+        *_list_legacy_minutes_bundles(session, year),
+    ]
+    all_bundles += [
+        _build_year_document_bundle(session, document)
+        for document in annual.list_final_documents(session, year)
+    ]
+    return sorted(all_bundles, key=lambda bundle: (bundle.held_on, bundle.key))
 
 
-def _year_document(session: Session, one: YearDocument) -> Bundle:
+def _build_year_document_bundle(session: Session, document: YearDocument) -> Bundle:
     """Build the bundle of an annual report or similar, with related files as received."""
-    final, frozen = db.or_404(one.final), db.or_404(one.frozen)
-    others = [
-        Other(frozen, "original", "Fastställt original (Word)"),
-        Other(final, "faststalld", "Med beslut och underskrifter (Word)"),
+    final, frozen = db.or_404(document.final), db.or_404(document.frozen)
+    companions = [
+        CompanionFile(frozen, "original", "Fastställt original (Word)"),
+        CompanionFile(final, "faststalld", "Med beslut och underskrifter (Word)"),
     ]
-    scans = dict.fromkeys(row.paper_id for row in one.signatures if row.paper_id)
-    others += _scanned(file_queries.get_file_version(session, file_id) for file_id in scans)
-    for number, report in enumerate(one.audits, start=1):
+    scan_ids = dict.fromkeys(row.paper_id for row in document.signatures if row.paper_id)
+    companions += _list_scanned_pages(
+        file_queries.get_file_version(session, file_id) for file_id in scan_ids
+    )
+    for number, report in enumerate(document.audits, start=1):
         name = "revisionsberattelse" if number == 1 else f"revisionsberattelse-{number}"
-        others.append(Other(report.file, name, f"Revisionsberättelse från {report.auditor}"))
-    for number, picture in enumerate(one.pictures, start=1):
-        others.append(Other(picture.file, f"bild-{number}", f"Bild: {picture.alt_text}"))
-    for number, file in enumerate(filter(None, (row.extract for row in one.discharges)), start=1):
-        others.append(Other(file, f"ansvarsfrihet-{number}", f"Beslut om ansvarsfrihet {number}"))
-    signed = [row for row in one.signatures if row.way is not SignatureAnswer.EXCUSED]
-    replaced = [f"Ersatt av en rättad version {one.replaced_on}"] if one.replaced_on else []
+        companions.append(
+            CompanionFile(report.file, name, f"Revisionsberättelse från {report.auditor}")
+        )
+    for number, picture in enumerate(document.pictures, start=1):
+        companions.append(
+            CompanionFile(picture.file, f"bild-{number}", f"Bild: {picture.alt_text}")
+        )
+    for number, file in enumerate(
+        filter(None, (row.extract for row in document.discharges)), start=1
+    ):
+        companions.append(
+            CompanionFile(file, f"ansvarsfrihet-{number}", f"Beslut om ansvarsfrihet {number}")
+        )
+    signatures = [row for row in document.signatures if row.way is not SignatureAnswer.EXCUSED]
+    replacement_notes = (
+        [f"Ersatt av en rättad version {document.replaced_on}"] if document.replaced_on else []
+    )
     paper = Paper(
-        key=f"year_document {one.id}",
+        key=f"year_document {document.id}",
         kind=domain.RecordKind.YEAR_DOCUMENT,
-        title=one.title,
-        decided_on=db.or_404(one.adopted_on),
+        title=document.title,
+        decided_on=db.or_404(document.adopted_on),
         source=final,
         sealed=True,
-        others=tuple(others),
+        others=tuple(companions),
         created=final.created_at,
         agents=tuple(
-            domain.AgentFacts("other_signatory", row.name, row.function) for row in signed
+            domain.AgentFacts("other_signatory", row.name, row.function) for row in signatures
         ),
-        notes=(f"Fastställd i {one.paragraph_label}", *replaced),
-        e_signed=any(row.way is SignatureAnswer.LOGIN for row in signed),
+        notes=(f"Fastställd i {document.paragraph_label}", *replacement_notes),
+        e_signed=any(row.way is SignatureAnswer.LOGIN for row in signatures),
         sha256=frozen.sha256,
     )
-    return _bundle(paper, organisation.get_board(session).name, one.case, f"{one.title} {one.id}")
+    return _build_single_paper_bundle(
+        paper,
+        organisation.get_board(session).name,
+        document.case,
+        f"{document.title} {document.id}",
+    )
 
 
-def _earlier(session: Session, year: int) -> Iterator[Bundle]:
+def _list_legacy_minutes_bundles(session: Session, year: int) -> Iterator[Bundle]:
     """Yield bundles for minutes from before Klubba, whose signatures are unknown."""
-    for one in legacy_minutes.list_minutes_of_year(session, year):
-        records = [row for row in register.list_records(session, one.case_id) if row.moved_in]
-        marks = [mark_of(one.case)] if one.case.confidentiality_provision else []
+    for imported_minutes in legacy_minutes.list_minutes_of_year(session, year):
+        records = [
+            row for row in register.list_records(session, imported_minutes.case_id) if row.moved_in
+        ]
+        marks = (
+            [build_confidentiality_mark(imported_minutes.case)]
+            if imported_minutes.case.confidentiality_provision
+            else []
+        )
         marks += [
             domain.MarkFacts(
                 row.provision, f"Sekretessmarkerat av {row.authority} den {row.marked_on}."
@@ -221,18 +276,18 @@ def _earlier(session: Session, year: int) -> Iterator[Bundle]:
             file_queries.get_file_version(session, file.id) for row in records for file in row.files
         ]
         yield Bundle(
-            key=f"earlier case {one.case_id}",
-            title=f"{one.body.name}, sammanträde {one.held_on}",
-            folder_name=f"{one.body.name} inflyttat {one.case_id}",
-            body_name=one.body.name,
-            held_on=one.held_on,
-            case_number=one.case.number,
-            papers=tuple(_as_it_came(file, one.held_on) for file in files),
+            key=f"earlier case {imported_minutes.case_id}",
+            title=f"{imported_minutes.body.name}, sammanträde {imported_minutes.held_on}",
+            folder_name=f"{imported_minutes.body.name} inflyttat {imported_minutes.case_id}",
+            body_name=imported_minutes.body.name,
+            held_on=imported_minutes.held_on,
+            case_number=imported_minutes.case.number,
+            papers=tuple(_build_imported_paper(file, imported_minutes.held_on) for file in files),
             marks=tuple(marks),
         )
 
 
-def _as_it_came(file: FileVersion, day: date) -> Paper:
+def _build_imported_paper(file: FileVersion, day: date) -> Paper:
     return Paper(
         key=f"earlier file {file.id}",
         kind=domain.RecordKind.EARLIER,
@@ -240,124 +295,152 @@ def _as_it_came(file: FileVersion, day: date) -> Paper:
         decided_on=day,
         source=file,
         sealed=False,
-        others=(Other(file, "original", "Filen som den importerades"),),
+        others=(CompanionFile(file, "original", "Filen som den importerades"),),
         created=file.created_at,
         sha256=file.sha256,
     )
 
 
-def _meeting(session: Session, versions: list[MinutesVersion]) -> Bundle:
-    held = versions[0].meeting
-    papers = [_minutes(session, version) for version in versions]
-    papers += _corrections(session, held.id)
-    papers += [paper for version in versions for paper in _proofs(session, version)]
+def _build_meeting_bundle(session: Session, versions: list[MinutesVersion]) -> Bundle:
+    meeting = versions[0].meeting
+    papers = [_build_minutes_paper(session, version) for version in versions]
+    papers += _list_correction_papers(session, meeting.id)
+    papers += [
+        paper for version in versions for paper in _list_posting_proof_papers(session, version)
+    ]
     return Bundle(
-        key=f"meeting {held.id}",
-        title=f"{held.body.name}, sammanträde {held.day.text}",
-        folder_name=held.body.name + days.format_meeting_number(held.day),
-        body_name=held.body.name,
-        held_on=held.held_on,
-        case_number=held.case.number,
+        key=f"meeting {meeting.id}",
+        title=f"{meeting.body.name}, sammanträde {meeting.day.text}",
+        folder_name=meeting.body.name + days.format_meeting_number(meeting.day),
+        body_name=meeting.body.name,
+        held_on=meeting.held_on,
+        case_number=meeting.case.number,
         papers=tuple(papers),
-        marks=tuple(mark_of(case) for case in queries.marked_cases(session, held.id)),
+        marks=tuple(
+            build_confidentiality_mark(case)
+            for case in queries.list_confidential_cases(session, meeting.id)
+        ),
     )
 
 
-def _minutes(session: Session, version: MinutesVersion) -> Paper:
+def _build_minutes_paper(session: Session, version: MinutesVersion) -> Paper:
     """Build the paper of whole minutes or of an immediately attested §."""
     frozen = version.file_version
-    made = find_attested_document(session, version.id)
-    others = [Other(frozen, "original", "Undertecknat original (Word)")]
-    if made is not None:
-        others.append(Other(made, "med-underskrifter", "Med underskrifterna ifyllda (Word)"))
-    data: dict[str, Any] = frozen.data or {}
+    signed_file = find_attested_document(session, version.id)
+    companions = [CompanionFile(frozen, "original", "Undertecknat original (Word)")]
+    if signed_file is not None:
+        companions.append(
+            CompanionFile(signed_file, "med-underskrifter", "Med underskrifterna ifyllda (Word)")
+        )
+    document_data: dict[str, Any] = frozen.data or {}
     immediate = version.paragraph_id is not None
-    what = "Omedelbart justerad" if immediate else "Protokoll"
+    kind_label = "Omedelbart justerad" if immediate else "Protokoll"
     day = version.meeting.day.text
     return Paper(
         key=f"minutes_version {version.id}",
         kind=domain.RecordKind.IMMEDIATE if immediate else domain.RecordKind.MINUTES,
-        title=f"{what} {day}, {data['paragrafspann']}",
+        title=f"{kind_label} {day}, {document_data['paragrafspann']}",
         decided_on=version.meeting.held_on,
-        source=made or frozen,
+        source=signed_file or frozen,
         sealed=True,
-        others=(*others, *_evidence(session, version.attestations)),
+        others=(*companions, *_list_signature_evidence(session, version.attestations)),
         created=version.frozen_at,
-        agents=tuple(map(_signatory, version.signers)),
-        acts=tuple(_signatures(version)),
-        notes=tuple(_headings(data)),
-        e_signed=any(one.method is not AttestationMethod.ON_PAPER for one in version.attestations),
+        agents=tuple(map(_build_signatory, version.signers)),
+        acts=tuple(_list_signature_acts(version)),
+        notes=tuple(_list_paragraph_headings(document_data)),
+        e_signed=any(
+            attestation.method is not AttestationMethod.ON_PAPER
+            for attestation in version.attestations
+        ),
         sha256=version.sha256,
     )
 
 
-def _signatory(signer: Signer) -> domain.AgentFacts:
+def _build_signatory(signer: Signer) -> domain.AgentFacts:
     kind = "main_signatory" if signer.role is SignerRole.CHAIR else "other_signatory"
     return domain.AgentFacts(kind, signer.name, SIGNER_WORDS[signer.role])
 
 
-def _signatures(version: MinutesVersion) -> Iterator[domain.ActFacts]:
-    agents = {signer.person_id: _signatory(signer) for signer in version.signers}
-    for one in version.attestations:
-        agent = agents[one.person_id]
-        day = agent.kind.replace("signatory", "signature"), one.attested_on
-        yield domain.ActFacts(describe_signature(one), "justering", (day,), (agent,))
+def _list_signature_acts(version: MinutesVersion) -> Iterator[domain.ActFacts]:
+    agents = {signer.person_id: _build_signatory(signer) for signer in version.signers}
+    for attestation in version.attestations:
+        agent = agents[attestation.person_id]
+        day = agent.kind.replace("signatory", "signature"), attestation.attested_on
+        yield domain.ActFacts(describe_signature(attestation), "justering", (day,), (agent,))
 
 
-def _headings(data: dict[str, Any]) -> Iterator[str]:
-    for row in data.get("paragrafer", ()):
+def _list_paragraph_headings(document_data: dict[str, Any]) -> Iterator[str]:
+    for row in document_data.get("paragrafer", ()):
         yield " ".join(filter(None, (row.get("nummer") or f"§ {row['tal']}", row["rubrik"])))
 
 
-def _scanned(pages: Iterable[FileVersion]) -> Iterator[Other]:
+def _list_scanned_pages(pages: Iterable[FileVersion]) -> Iterator[CompanionFile]:
     for number, page in enumerate(pages, start=1):
-        yield Other(page, f"skannad-sida-{number}", f"Undertecknad sida {number}, inskannad")
-
-
-def _evidence(session: Session, signed: Sequence[Attestation]) -> Iterator[Other]:
-    """Yield the scanned pages and external signature files, each once."""
-    first = dict.fromkeys(one.scan_id for one in signed if one.scan_id)
-    scans = [file_queries.get_file_version(session, file_id).document_id for file_id in first]
-    # A wrong scan that has been replaced is kept too.
-    yield from _scanned(page for one in scans for page in file_queries.list_versions(session, one))
-    proofs = dict.fromkeys(one.evidence_id for one in signed if one.evidence_id)
-    for number, file_id in enumerate(proofs, start=1):
-        proof = file_queries.get_file_version(session, file_id)
-        yield Other(proof, f"underskrift-{number}", f"Underskrift {number}, från en tjänst")
-
-
-def _corrections(session: Session, meeting_id: int) -> Iterator[Paper]:
-    for one in corrections.list_meeting_corrections(session, meeting_id):
-        file = file_queries.get_file_version(session, one.file_version_id)
-        day = clock.local_date(one.made_at)
-        yield Paper(
-            key=f"correction {one.id}",
-            kind=domain.RecordKind.CORRECTION,
-            title=f"Rättelse {one.number}",
-            decided_on=day,
-            source=file,
-            sealed=True,
-            others=(Other(file, "original", "Undertecknat original (Word)"),),
-            created=one.made_at,
-            agents=(_main_signatory(one.made_by),),
-            acts=(
-                domain.ActFacts("Rättelsen undertecknad", "rättelse", (("main_signature", day),)),
-            ),
-            notes=(f"Stod: {one.was}", f"Ska stå: {one.should_be}", f"Skäl: {one.reason}"),
-            corrects=f"minutes_version {one.minutes_version_id}",
-            e_signed=True,
-            sha256=one.sha256,
+        yield CompanionFile(
+            page, f"skannad-sida-{number}", f"Undertecknad sida {number}, inskannad"
         )
 
 
-def _proofs(session: Session, version: MinutesVersion) -> Iterator[Paper]:
+def _list_signature_evidence(
+    session: Session, attestations: Sequence[Attestation]
+) -> Iterator[CompanionFile]:
+    """Yield the scanned pages and external signature files, each once."""
+    scan_ids = dict.fromkeys(
+        attestation.scan_id for attestation in attestations if attestation.scan_id
+    )
+    scan_document_ids = [
+        file_queries.get_file_version(session, file_id).document_id for file_id in scan_ids
+    ]
+    # A wrong scan that has been replaced is kept too.
+    yield from _list_scanned_pages(
+        page
+        for document_id in scan_document_ids
+        for page in file_queries.list_versions(session, document_id)
+    )
+    evidence_ids = dict.fromkeys(
+        attestation.evidence_id for attestation in attestations if attestation.evidence_id
+    )
+    for number, file_id in enumerate(evidence_ids, start=1):
+        proof = file_queries.get_file_version(session, file_id)
+        yield CompanionFile(proof, f"underskrift-{number}", f"Underskrift {number}, från en tjänst")
+
+
+def _list_correction_papers(session: Session, meeting_id: int) -> Iterator[Paper]:
+    for correction in corrections.list_meeting_corrections(session, meeting_id):
+        file = file_queries.get_file_version(session, correction.file_version_id)
+        day = clock.local_date(correction.made_at)
+        yield Paper(
+            key=f"correction {correction.id}",
+            kind=domain.RecordKind.CORRECTION,
+            title=f"Rättelse {correction.number}",
+            decided_on=day,
+            source=file,
+            sealed=True,
+            others=(CompanionFile(file, "original", "Undertecknat original (Word)"),),
+            created=correction.made_at,
+            agents=(_parse_main_signatory(correction.made_by),),
+            acts=(
+                domain.ActFacts("Rättelsen undertecknad", "rättelse", (("main_signature", day),)),
+            ),
+            notes=(
+                f"Stod: {correction.was}",
+                f"Ska stå: {correction.should_be}",
+                f"Skäl: {correction.reason}",
+            ),
+            corrects=f"minutes_version {correction.minutes_version_id}",
+            e_signed=True,
+            sha256=correction.sha256,
+        )
+
+
+def _list_posting_proof_papers(session: Session, version: MinutesVersion) -> Iterator[Paper]:
     for posting in notice_board.list_version_postings(session, version.id):
         for file in (posting.proof, posting.closing_proof):
             if file is not None:
-                yield _proof(posting, file)
+                yield _build_posting_proof_paper(posting, file)
 
 
-def _proof(posting: Posting, file: FileVersion) -> Paper:
+def _build_posting_proof_paper(posting: Posting, file: FileVersion) -> Paper:
     period = domain.ActFacts(
         text=f"Överklagandetid enligt anslaget på {posting.notice_board.name}"
         + (". Anslaget visades inte hela tiden." if posting.broken_at else "")
@@ -372,7 +455,7 @@ def _proof(posting: Posting, file: FileVersion) -> Paper:
         decided_on=posting.posted_on,
         source=file,
         sealed=False,
-        others=(Other(file, "original", "Beviset i original (Word)"),),
+        others=(CompanionFile(file, "original", "Beviset i original (Word)"),),
         created=file.created_at,
         acts=(period,),
     )
@@ -381,43 +464,55 @@ def _proof(posting: Posting, file: FileVersion) -> Paper:
 ARCHIVAL = "arkivexemplar"
 
 
-def gather(session: Session, year: int, bundles: Iterable[Bundle]) -> domain.PackageFacts:
+def build_package_facts(
+    session: Session, year: int, bundles: Iterable[Bundle]
+) -> domain.PackageFacts:
     """Build the facts of a year's package; documents without a PDF go in ``missing``."""
-    head = organisation.get_association(session)
-    made = [_aggregation(session, head.organisation_number, one) for one in bundles]
+    association = organisation.get_association(session)
+    aggregations = [
+        _build_aggregation(session, association.organisation_number, bundle) for bundle in bundles
+    ]
     missing = tuple(
         f"{record.title} saknar arkivexemplar"
-        for one in made
-        for record in one.records
+        for aggregation in aggregations
+        for record in aggregation.records
         if record.kind is not domain.RecordKind.EARLIER
         and not any(file.path.endswith(f"/{ARCHIVAL}.pdf") for file in record.files)
     )
     return domain.PackageFacts(
-        name=domain.package_name(head.organisation_number, year, complete=not missing),
+        name=domain.format_package_name(
+            association.organisation_number, year, complete=not missing
+        ),
         year=year,
-        association=head.name,
-        organisation_number=head.organisation_number,
+        association=association.name,
+        organisation_number=association.organisation_number,
         made_at=clock.now(),
-        aggregations=tuple(made),
+        aggregations=tuple(aggregations),
         missing=missing,
     )
 
 
-def archival_pdf(session: Session, paper: Paper) -> FileVersion | None:
+def find_archival_pdf(session: Session, paper: Paper) -> FileVersion | None:
     """Find a paper's PDF/A, preferring the sealed one; None if not yet generated."""
-    exports = [sealing.find_export(session, paper.source.id, sealed=one) for one in (True, False)]
-    return next((one.file_version for one in exports if one and one.file_version), None)
+    exports = [
+        sealing.find_export(session, paper.source.id, sealed=sealed) for sealed in (True, False)
+    ]
+    return next((export.file_version for export in exports if export and export.file_version), None)
 
 
-def _aggregation(session: Session, owner: str, bundle: Bundle) -> domain.AggregationFacts:
-    folder = domain.folder_of(bundle.held_on, bundle.folder_name)
+def _build_aggregation(
+    session: Session, organisation_number: str, bundle: Bundle
+) -> domain.AggregationFacts:
+    folder = domain.format_meeting_folder(bundle.held_on, bundle.folder_name)
     records = []
     for number, paper in enumerate(bundle.papers, start=1):
-        files = tuple(_files(session, paper, f"{folder}/{number:02d}-{domain.slug(paper.kind)}"))
-        identifier = domain.identifier_of(owner, paper.key)
+        files = tuple(
+            _list_paper_files(session, paper, f"{folder}/{number:02d}-{domain.slugify(paper.kind)}")
+        )
+        identifier = domain.compute_stable_uuid(organisation_number, paper.key)
         records.append(replace(paper, identifier=identifier, files=files))
     return domain.AggregationFacts(
-        identifier=domain.identifier_of(owner, bundle.key),
+        identifier=domain.compute_stable_uuid(organisation_number, bundle.key),
         title=bundle.title,
         body_name=bundle.body_name,
         held_on=bundle.held_on,
@@ -428,14 +523,16 @@ def _aggregation(session: Session, owner: str, bundle: Bundle) -> domain.Aggrega
     )
 
 
-def _files(session: Session, paper: Paper, folder: str) -> Iterator[domain.FileFacts]:
-    if pdf := archival_pdf(session, paper):
+def _list_paper_files(session: Session, paper: Paper, folder: str) -> Iterator[domain.FileFacts]:
+    if pdf := find_archival_pdf(session, paper):
         seal = " med förbundets sigill" if (pdf.data or {}).get("sealed_by") else ""
-        yield _file(pdf, f"{folder}/{ARCHIVAL}", f"Arkivexemplar{seal} (PDF/A)")
-    for other in paper.others:
-        yield _file(other.file, f"{folder}/{other.name}", other.words)
+        yield _build_file_facts(pdf, f"{folder}/{ARCHIVAL}", f"Arkivexemplar{seal} (PDF/A)")
+    for companion in paper.others:
+        yield _build_file_facts(companion.file, f"{folder}/{companion.name}", companion.words)
 
 
-def _file(file: FileVersion, path: str, words: str) -> domain.FileFacts:
+def _build_file_facts(file: FileVersion, path: str, description: str) -> domain.FileFacts:
     path += PurePath(file.filename).suffix.lower()
-    return db.from_row(domain.FileFacts, file, path=path, words=words, created=file.created_at)
+    return db.from_row(
+        domain.FileFacts, file, path=path, words=description, created=file.created_at
+    )

@@ -61,10 +61,12 @@ def find_copies(session: Session, file: FileVersion) -> Copies:
         *_find_consultation_cells(session, record, text),
     ]
     passages = (getattr(*cell) for cell in cells if cell.column != "answered_by")
-    return _collect(session, cells, [text, *passages], _list_subjects(session, record.case_id))
+    return _collect_copies(
+        session, cells, [text, *passages], _list_subjects(session, record.case_id)
+    )
 
 
-def _collect(
+def _collect_copies(
     session: Session, cells: Sequence[Cell], texts: Sequence[str], subjects: Collection[HasIdentity]
 ) -> Copies:
     """Add the log entries and the e-mails about the subjects that quote any of the texts."""
@@ -74,7 +76,7 @@ def _collect(
         log_entries=[
             entry
             for subject in subjects
-            for entry in _list_entries(session, subject)
+            for entry in _list_log_entries(session, subject)
             if domain.is_quoted_in_log(entry.sentence, entry.details, texts)
         ],
         emails=[
@@ -89,9 +91,11 @@ def _collect(
     )
 
 
-def _list_entries(session: Session, subject: HasIdentity) -> Sequence[AuditEntry]:
-    about = {"subject_type": subject.__tablename__, "subject_id": subject.id}
-    return session.scalars(select(AuditEntry).filter_by(**about).order_by(AuditEntry.id)).all()
+def _list_log_entries(session: Session, subject: HasIdentity) -> Sequence[AuditEntry]:
+    subject_filter = {"subject_type": subject.__tablename__, "subject_id": subject.id}
+    return session.scalars(
+        select(AuditEntry).filter_by(**subject_filter).order_by(AuditEntry.id)
+    ).all()
 
 
 def _list_subjects(session: Session, case_id: int) -> list[HasIdentity]:
@@ -154,14 +158,14 @@ def _find_consultation_cells(session: Session, record: Record, text: str) -> Ite
 def _find_report_copies(session: Session, report: ProgressReport, version: ReportVersion) -> Copies:
     """Find copies of a report version's correction reason and the office's remark on it."""
     number, remarks = 0, []
-    for entry in _list_entries(session, report):
+    for entry in _list_log_entries(session, report):
         number += entry.action == "report.send"
         if entry.action == "report.return" and number == version.number:
             remarks.append(entry.sentence.partition(": ")[2])
     cells = [Cell(version.batch, "reason")]
     cells += [Cell(report, "remark")] if report.remark in remarks else []
     initiative = session.get_one(Initiative, report.initiative_id)
-    return _collect(session, cells, remarks, [report, initiative])
+    return _collect_copies(session, cells, remarks, [report, initiative])
 
 
 def list_release_approvals(

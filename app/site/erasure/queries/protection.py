@@ -90,7 +90,7 @@ def find_file_protection(session: Session, file: FileVersion) -> Protection | No
             return protection
     kind, today = file.document.kind, clock.today()
     conditions = {
-        Protection.MINUTES: _select_earlier_minutes()
+        Protection.MINUTES: _select_legacy_minutes_records()
         .join(RecordFile, RecordFile.record_id == Record.id)
         .where(RecordFile.file_version_id == file.id),
         Protection.DECISION: select(PerCapsulamPaper.id)
@@ -110,10 +110,10 @@ def find_file_protection(session: Session, file: FileVersion) -> Protection | No
     if tables - _ALLOWING_TABLES or (file.data and kind not in _ERASABLE_GENERATED_KINDS):
         return Protection.IN_USE
     holder_ids = select(RecordFile.record_id).filter_by(file_version_id=file.id)
-    return Protection.REQUESTED if _is_awaited(session, holder_ids) else None
+    return Protection.REQUESTED if _is_held_by_request(session, holder_ids) else None
 
 
-def _is_awaited(session: Session, record_ids: Select[int]) -> bool:
+def _is_held_by_request(session: Session, record_ids: Select[int]) -> bool:
     """Say whether a request for public records needs any of these records."""
     statement = select(Record.id).where(
         Record.id.in_(record_ids.correlate(None)), Record.id.in_(select_awaited_record_ids())
@@ -130,15 +130,15 @@ def is_recent_bookkeeping(file: FileVersion) -> bool:
 
 def find_record_protection(session: Session, record: Record) -> Protection | None:
     """Return why a record must stay, apart from its files."""
-    if session.scalar(_select_earlier_minutes().where(Record.id == record.id)):
+    if session.scalar(_select_legacy_minutes_records().where(Record.id == record.id)):
         return Protection.MINUTES
     own_id = select(Record.id).where(Record.id == record.id)
     if _find_referring_tables(session, Record, own_id) & _DECISION_TABLES:
         return Protection.DECISION
-    return Protection.REQUESTED if _is_awaited(session, own_id) else None
+    return Protection.REQUESTED if _is_held_by_request(session, own_id) else None
 
 
-def _select_earlier_minutes() -> Select[int]:
+def _select_legacy_minutes_records() -> Select[int]:
     """Select the records that hold minutes from before Klubba."""
     statement = select(Record.id).join(EarlierMinutes, EarlierMinutes.case_id == Record.case_id)
     return statement.where(Record.moved_in)

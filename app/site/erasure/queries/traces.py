@@ -85,7 +85,7 @@ def find_traces(session: Session, file: FileVersion) -> Traces:
             file.document.title,
             *(row.title for row in titled_rows),
             # As an annex to a meeting, where it may have been removed since.
-            *(f"{row.title}, {_get_name(session, row)}" for row in attachments),
+            *(f"{row.title}, {_get_application_name(session, row)}" for row in attachments),
         },
         [entry.sentence for entry in entries if entry.action == _RENAMED],
     )
@@ -96,15 +96,15 @@ def find_traces(session: Session, file: FileVersion) -> Traces:
     return Traces(
         identity=identity,
         titled_rows=titled_rows,
-        log_entries=[entry for entry in entries if _is_naming(entry, file, titles)],
+        log_entries=[entry for entry in entries if _entry_names_file(entry, file, titles)],
         submissions=_list_submissions(session, file, attachments, identity),
-        documents=_list_listing_documents(session, file, identity),
+        documents=_list_documents_listing_file(session, file, identity),
         packets=_list_packets(session, file, meeting_ids, registering_meetings),
         meeting_ids=meeting_ids,
     )
 
 
-def _get_name(session: Session, attachment: ApplicationFile) -> str:
+def _get_application_name(session: Session, attachment: ApplicationFile) -> str:
     return session.get_one(Application, attachment.application_id).name
 
 
@@ -113,7 +113,7 @@ def _find_meetings_with_removed_item(session: Session, file: FileVersion) -> set
     return {
         (entry.subject_type, entry.subject_id)
         for entry in session.scalars(statement.where(AuditEntry.at >= file.created_at))
-        if _is_naming(entry, file, titles=())
+        if _entry_names_file(entry, file, titles=())
     }
 
 
@@ -124,7 +124,7 @@ def _find_twin_titles(session: Session, file: FileVersion) -> frozenset[str]:
     return frozenset(session.scalars(union(as_uploaded, as_annex)))
 
 
-def _is_naming(entry: AuditEntry, file: FileVersion, titles: Collection[str]) -> bool:
+def _entry_names_file(entry: AuditEntry, file: FileVersion, titles: Collection[str]) -> bool:
     if entry.action != ITEM_REMOVED:
         return domain.is_quoted(entry.sentence, titles)
     # The entry keeps a removed item whole, with its annexes' titles, so that it can be put back.
@@ -182,7 +182,7 @@ def _list_submissions(
     ]
 
 
-def _list_listing_documents(
+def _list_documents_listing_file(
     session: Session, file: FileVersion, identity: domain.FileIdentity
 ) -> list[FileVersion]:
     """List the summonses and payment requests, in every version, that were sent with the file."""

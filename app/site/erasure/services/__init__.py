@@ -39,7 +39,7 @@ __all__ = [
     "record_act",
 ]
 
-_log = audit_log.Recorder("erasure")
+_record_audit = audit_log.Recorder("erasure")
 
 
 def erase_record(session: Session, *, actor: Actor, record_id: int, ground: Ground) -> Erasure:
@@ -51,7 +51,7 @@ def erase_record(session: Session, *, actor: Actor, record_id: int, ground: Grou
     record = queries.get_record(session, record_id, lock=True)
     if record.erased_at is not None:
         raise DomainError("erasure.already_erased")
-    act = _carry_out(session, actor, queries.plan_record_erasure(session, record), ground)
+    act = _execute_plan(session, actor, queries.plan_record_erasure(session, record), ground)
     retitle_files(record, record.content, f"Fil ur handling {record.number}")  # the shared ones
     record.content = f"Gallrad {clock.today().isoformat()} {ground.words}"
     record.counterpart, record.erased_at = "–", act.erased_at
@@ -83,22 +83,22 @@ def _erase_planned_file(session: Session, actor: Actor, plan: Plan, ground: Grou
     session.refresh(file, with_for_update=True)
     if file.is_erased:
         raise DomainError("erasure.already_erased")
-    return _carry_out(session, actor, plan, ground)
+    return _execute_plan(session, actor, plan, ground)
 
 
 def _erase_earlier_wording(session: Session, actor: Actor, plan: Plan, ground: Ground) -> Erasure:
     entries = list_wording_entries(session, plan.case.id)
     if not entries:
         raise DomainError("erasure.already_erased")
-    act = _carry_out(session, actor, plan, ground)
+    act = _execute_plan(session, actor, plan, ground)
     for entry in entries:
         erasure.blank_log_entry(session, act, entry)
     return act
 
 
-def _carry_out(session: Session, actor: Actor, plan: Plan, ground: Ground) -> Erasure:
+def _execute_plan(session: Session, actor: Actor, plan: Plan, ground: Ground) -> Erasure:
     """Check the plan, record the act and erase the plan's files."""
-    domain.check_ground(ground)
+    domain.require_valid_ground(ground)
     if plan.protection is not None:
         raise DomainError("erasure.protected", reason=plan.protection.value)
     if ground.kind is GroundKind.PLAN and any(map(is_recent_bookkeeping, plan.files)):
@@ -108,7 +108,7 @@ def _carry_out(session: Session, actor: Actor, plan: Plan, ground: Ground) -> Er
         erase_file_everywhere(session, act, file)
     erasure.request_compaction(session)
     sentence = f"gallrade {plan.subject} {ground.words}"
-    _log(session, actor, plan.case, "erased", sentence, erasure_id=act.id)
+    _record_audit(session, actor, plan.case, "erased", sentence, erasure_id=act.id)
     return act
 
 

@@ -40,19 +40,23 @@ def erase_file_everywhere(session: Session, act: Erasure, file: FileVersion) -> 
     for submission in traces.submissions:
         _redact_submission(session, act, submission, traces.identity)
     for document in traces.documents:
-        _redact(session, act, document, redact_file_lists(document.data or {}, traces.identity))
-    _blank(session, act, file)
+        _redact_document(
+            session, act, document, redact_file_lists(document.data or {}, traces.identity)
+        )
+    _blank_file(session, act, file)
     _erase_report_texts(session, act, file)
     session.flush()
 
 
-def _blank(session: Session, act: Erasure, file: FileVersion) -> None:
+def _blank_file(session: Session, act: Erasure, file: FileVersion) -> None:
     old_sha256 = file.sha256
     files.blank_file(session, act, file)
-    _drop_copies(session, act, file, old_sha256)
+    _drop_derived_copies(session, act, file, old_sha256)
 
 
-def _redact(session: Session, act: Erasure, file: FileVersion, data: dict[str, object]) -> None:
+def _redact_document(
+    session: Session, act: Erasure, file: FileVersion, data: dict[str, object]
+) -> None:
     """Render a document again without a name. It may itself have been an annex to a meeting."""
     old_sha256, traces = file.sha256, queries.find_traces(session, file)
     files.redact_document(session, act, file, data)
@@ -61,7 +65,7 @@ def _redact(session: Session, act: Erasure, file: FileVersion, data: dict[str, o
         erasure.overwrite(session, act, summons, data=summons_data)
     for packet in traces.packets:
         _drop_packet(session, act, packet)
-    _drop_copies(session, act, file, old_sha256)
+    _drop_derived_copies(session, act, file, old_sha256)
 
 
 def _redact_submission(
@@ -74,7 +78,7 @@ def _redact_submission(
     data = submission.file_version.data or rebuild_submission_context(
         session, application, submission
     )
-    _redact(session, act, submission.file_version, redact_file_lists(data, identity))
+    _redact_document(session, act, submission.file_version, redact_file_lists(data, identity))
 
 
 def _drop_packet(session: Session, act: Erasure, packet: Packet) -> None:
@@ -83,16 +87,18 @@ def _drop_packet(session: Session, act: Erasure, packet: Packet) -> None:
         packet.tries += 1
         packet.claimed_until = clock.now()
         return
-    _blank(session, act, packet.file_version)
+    _blank_file(session, act, packet.file_version)
     session.delete(packet)
 
 
-def _drop_copies(session: Session, act: Erasure, file: FileVersion, old_sha256: str) -> None:
+def _drop_derived_copies(
+    session: Session, act: Erasure, file: FileVersion, old_sha256: str
+) -> None:
     """Drop what was made from bytes that a file no longer has."""
     search.remove_text(session, file.id)
     for export in queries.list_pdf_exports(session, file):
         if export.file_version is not None:
-            _blank(session, act, export.file_version)
+            _blank_file(session, act, export.file_version)
         session.delete(export)
     if queries.is_still_stored(session, old_sha256):
         return

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from app.kernel.text.lemmas import WordToken, tokenize
 from app.site.handbook.domain.chapters import Section
-from app.site.search.domain import Piece, Span, passage
+from app.site.search.domain import Span, TextPiece, build_excerpt
 
 _HEADING_WEIGHT, _EXACT_FORM_WEIGHT, _TITLE_WEIGHT = 6, 2, 1
 _MIN_PREFIX_LENGTH = 4
@@ -28,7 +28,7 @@ class IndexEntry(NamedTuple):
 class Hit(NamedTuple):
     section: Section
     chapter_title: str
-    excerpt: list[Piece]
+    excerpt: list[TextPiece]
 
 
 def index_section(section: Section, chapter_title: str) -> IndexEntry:
@@ -76,7 +76,7 @@ def find_sections(index: Sequence[IndexEntry], query: str) -> list[Hit]:
         Hit(
             index[position].section,
             index[position].chapter_title,
-            passage(index[position].section.text, sorted(spans[position])),
+            build_excerpt(index[position].section.text, sorted(spans[position])),
         )
         for position in sorted(best, key=lambda position: -scores[position])
     ]

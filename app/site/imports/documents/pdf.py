@@ -15,13 +15,13 @@ from app.documents.pdf.page_images import PDFIUM_LOCK, open_pdf
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import join_words
 from app.site.imports.documents import pdf_tables
-from app.site.imports.documents.pdf_lines import Letter, Letters, lines_of, paragraphs_of
+from app.site.imports.documents.pdf_lines import Letter, Letters, build_paragraphs, group_into_lines
 from app.site.imports.documents.pdf_tables import NEAR, Grid, Rule
 from app.site.imports.domain import flow, source
 
-_MOST_PAGES = 300
-_MOST_RULES = 5000  # on a page; more is a drawing
-_LABEL = 6  # letters of a number, a bullet or an "att" with its tab
+_MAX_PAGES = 300
+_MAX_RULES = 5000  # on a page; more is a drawing
+_MAX_LABEL_LENGTH = 6  # letters of a number, a bullet or an "att" with its tab
 _HYPHENS = {"\x02", "\ufffe"}  # PDFium's signs for a hyphen at the end of a line
 _MARGIN = 0.13  # of a page's height, where headers and footers are
 _NARROWEST = 0.65  # of a page's width: no text is broken further to the left
@@ -35,11 +35,11 @@ class _Page:
     width: float
     height: float
 
-    def in_margin(self, bottom: float, top: float) -> bool:
+    def is_in_margin(self, bottom: float, top: float) -> bool:
         return top < self.height * _MARGIN or bottom > self.height * (1 - _MARGIN)
 
 
-def read(name: str, content: bytes) -> source.Source:
+def read_pdf(name: str, content: bytes) -> source.Source:
     """Extract a PDF's paragraphs and tables; a scanned page gives no text."""
     with PDFIUM_LOCK:
         try:
@@ -49,32 +49,39 @@ def read(name: str, content: bytes) -> source.Source:
                 raise DomainError("documents.locked", name=name) from error
             raise
         with closing(document):
-            if len(document) > _MOST_PAGES:
-                raise DomainError("moving_in.too_long", name=name, most=_MOST_PAGES, unit="sidor")
+            if len(document) > _MAX_PAGES:
+                raise DomainError("moving_in.too_long", name=name, most=_MAX_PAGES, unit="sidor")
             pages = [
-                _Page(n, list(_letters(page.get_textpage())), _grids(page), *page.get_size())
-                for n, page in enumerate(document, start=1)
+                _Page(
+                    page_number,
+                    list(_extract_characters(page.get_textpage())),
+                    _find_page_grids(page),
+                    *page.get_size(),
+                )
+                for page_number, page in enumerate(document, start=1)
             ]
-    return _source(name, pages)
+    return _build_source(name, pages)
 
 
-def _source(name: str, pages: list[_Page]) -> source.Source:
-    parts = list(_parts(pages))
-    texts = [(page, part) for page, part in parts if not isinstance(part, _Ruled)]
-    running = (line[-1].right for _, lines in texts for line in lines if not _has_columns(line))
-    edge = max([*running, *(page.width * _NARROWEST for page in pages[:1])], default=math.inf)
+def _build_source(name: str, pages: list[_Page]) -> source.Source:
+    parts = list(_split_tables_and_text(pages))
+    texts = [(page, part) for page, part in parts if not isinstance(part, _RuledTable)]
+    line_ends = (line[-1].right for _, lines in texts for line in lines if not _has_columns(line))
+    right_edge = max(
+        [*line_ends, *(page.width * _NARROWEST for page in pages[:1])], default=math.inf
+    )
     blocks: list[source.SourceParagraph | source.SourceTable] = []
     for page, part in parts:
-        if not isinstance(part, _Ruled):
-            blocks += paragraphs_of(part, page.number, edge)
-        elif (table := source.table_of(part.rows)).lines:
+        if not isinstance(part, _RuledTable):
+            blocks += build_paragraphs(part, page.number, right_edge)
+        elif (table := source.build_table(part.rows)).lines:
             blocks.append(table)
-    rows = pdf_tables.aligned(lines for _, lines in texts)
+    rows = pdf_tables.build_aligned_rows(lines for _, lines in texts)
     return source.Source(
         name,
         source.SourceFormat.PDF,
         tuple(blocks),
-        separated=source.table_of(rows) if rows else None,
+        separated=source.build_table(rows) if rows else None,
         remarks=_describe_pages_without_text(pages),
     )
 
@@ -87,82 +94,84 @@ def _describe_pages_without_text(pages: list[_Page]) -> tuple[str, ...]:
 
 
 @dataclass(slots=True)
-class _Ruled:
+class _RuledTable:
     xs: list[float]
     page: int  # the last that it has reached
     rows: list[list[source.SourceCell]]
 
-    def goes_on_in(self, grid: Grid, page: _Page) -> bool:
-        same = len(self.xs) == len(grid.xs) and math.dist(self.xs, grid.xs) < NEAR
-        return same and self.page == page.number - 1
+    def continues_in(self, grid: Grid, page: _Page) -> bool:
+        has_same_columns = len(self.xs) == len(grid.xs) and math.dist(self.xs, grid.xs) < NEAR
+        return has_same_columns and self.page == page.number - 1
 
-    def add(self, rows: list[list[source.SourceCell]], page: int) -> None:
+    def append_rows(self, rows: list[list[source.SourceCell]], page: int) -> None:
         """Append a page's rows, merging a first row that continues the previous last row."""
-        head, self.page = [one.text for one in self.rows[0]], page
-        rows = [row for row in rows if [one.text for one in row] != head]
+        header, self.page = [cell.text for cell in self.rows[0]], page
+        rows = [row for row in rows if [cell.text for cell in row] != header]
         cells = list(zip(self.rows[-1], rows[0], strict=True)) if rows else []
-        rests = [(above, one) for above, one in cells if one.text]
-        fewer = len(rests) < sum(bool(above.text) for above, _ in cells)
+        continuations = [(above, cell) for above, cell in cells if cell.text]
+        has_fewer_cells = len(continuations) < sum(bool(above.text) for above, _ in cells)
         if (
-            fewer
-            and all(above.text for above, _ in rests)
-            and any(one.text[0].islower() for _, one in rests)
+            has_fewer_cells
+            and all(above.text for above, _ in continuations)
+            and any(cell.text[0].islower() for _, cell in continuations)
         ):
             self.rows[-1] = [
                 source.SourceCell(
-                    flow.together(above.text, one.text).strip(),
-                    paragraphs=above.paragraphs + one.paragraphs,
+                    flow.join_wrapped_lines(above.text, cell.text).strip(),
+                    paragraphs=above.paragraphs + cell.paragraphs,
                 )
-                for above, one in cells
+                for above, cell in cells
             ]
             rows = rows[1:]
         self.rows += rows
 
 
-def _parts(pages: list[_Page]) -> Iterator[tuple[_Page, _Ruled | list[Letters]]]:
+def _split_tables_and_text(
+    pages: list[_Page],
+) -> Iterator[tuple[_Page, _RuledTable | list[Letters]]]:
     """Yield tables and runs of lines, joining a table that continues on the next page."""
-    last: _Ruled | None = None
+    last_table: _RuledTable | None = None
     for page in pages:
         # One row is only a box, and what is in the margin a header, unless a table goes on there.
         grids = [
-            one
-            for one in page.grids
-            if (one.ys[2:] and not page.in_margin(one.bottom, one.top))
-            or (last and last.goes_on_in(one, page))
+            candidate
+            for candidate in page.grids
+            if (candidate.ys[2:] and not page.is_in_margin(candidate.bottom, candidate.top))
+            or (last_table and last_table.continues_in(candidate, page))
         ]
         places = [
-            next((grid for grid in grids if grid.contains(one)), None) for one in page.letters
+            next((grid for grid in grids if grid.contains(letter)), None) for letter in page.letters
         ]
-        placed, done = list(zip(places, page.letters, strict=True)), set[Grid]()
-        for grid, run in groupby(placed, key=lambda one: one[0]):
+        placed, seen_grids = list(zip(places, page.letters, strict=True)), set[Grid]()
+        for grid, run in groupby(placed, key=lambda pair: pair[0]):
             if grid is None:
-                lines = lines_of(letter for _, letter in run)
-                if not all(page.in_margin(line[0].bottom, line[0].top) for line in lines):
-                    last = None
+                lines = group_into_lines(letter for _, letter in run)
+                if not all(page.is_in_margin(line[0].bottom, line[0].top) for line in lines):
+                    last_table = None
                 yield page, lines
-            elif grid not in done:
-                done.add(grid)
-                rows = grid.rows((one for place, one in placed if place is grid), page.number)
-                if last and last.goes_on_in(grid, page):
-                    last.add(rows, page.number)
+            elif grid not in seen_grids:
+                seen_grids.add(grid)
+                rows = grid.rows((letter for place, letter in placed if place is grid), page.number)
+                if last_table and last_table.continues_in(grid, page):
+                    last_table.append_rows(rows, page.number)
                 else:
-                    yield page, (last := _Ruled(grid.xs, page.number, rows))
+                    yield page, (last_table := _RuledTable(grid.xs, page.number, rows))
 
 
-def _letters(page: Any) -> Iterator[Letter]:
+def _extract_characters(page: Any) -> Iterator[Letter]:
     font, space = ctypes.create_string_buffer(128), ""
     for index in range(page.count_chars()):
-        sign = chr(pdfium.FPDFText_GetUnicode(page, index))
-        if sign.isspace() or not (sign.isprintable() or sign in _HYPHENS or sign >= "\ue000"):
+        char = chr(pdfium.FPDFText_GetUnicode(page, index))
+        if char.isspace() or not (char.isprintable() or char in _HYPHENS or char >= "\ue000"):
             space = " "
             continue
         pdfium.FPDFText_GetFontInfo(page, index, font, len(font), None)
-        sign = "-" if sign in _HYPHENS else sign
-        yield Letter(space + sign, *_box(page, index), b"bold" in font.value.lower())
+        char = "-" if char in _HYPHENS else char
+        yield Letter(space + char, *_get_char_box(page, index), b"bold" in font.value.lower())
         space = ""
 
 
-def _box(page: Any, index: int) -> tuple[float, float, float, float]:
+def _get_char_box(page: Any, index: int) -> tuple[float, float, float, float]:
     """Return a character's box from baseline and font size; a full stop's own can be tiny."""
     x, y, matrix = ctypes.c_double(), ctypes.c_double(), pdfium.FS_MATRIX()
     pdfium.FPDFText_GetCharOrigin(page, index, x, y)
@@ -172,20 +181,20 @@ def _box(page: Any, index: int) -> tuple[float, float, float, float]:
     return left, y.value, right, y.value + size
 
 
-def _grids(page: Any) -> list[Grid]:
-    upright, level = [], []
+def _find_page_grids(page: Any) -> list[Grid]:
+    vertical, horizontal = [], []
     for path in page.get_objects([pdfium.FPDF_PAGEOBJ_PATH], max_depth=1):
-        for left, bottom, right, top in _strokes(path):
+        for left, bottom, right, top in _list_stroke_boxes(path):
             if right - left <= NEAR < top - bottom:
-                upright.append(Rule((left + right) / 2, bottom, top))
+                vertical.append(Rule((left + right) / 2, bottom, top))
             elif top - bottom <= NEAR < right - left:
-                level.append(Rule((bottom + top) / 2, left, right))
-        if len(upright) + len(level) > _MOST_RULES:
+                horizontal.append(Rule((bottom + top) / 2, left, right))
+        if len(vertical) + len(horizontal) > _MAX_RULES:
             return []
-    return pdf_tables.grids(upright, level, page.get_height())
+    return pdf_tables.find_grids(vertical, horizontal, page.get_height())
 
 
-def _strokes(path: Any) -> Iterator[tuple[float, ...]]:
+def _list_stroke_boxes(path: Any) -> Iterator[tuple[float, ...]]:
     """Yield the box of each stroke; Word draws its rules as thin filled boxes instead."""
     filled, stroked = ctypes.c_int(), ctypes.c_int()
     pdfium.FPDFPath_GetDrawMode(path, filled, stroked)
@@ -205,4 +214,4 @@ def _strokes(path: Any) -> Iterator[tuple[float, ...]]:
 
 def _has_columns(line: Letters) -> bool:
     """Say whether a line is of a table or a header, which may reach beyond the text's margin."""
-    return any(letter.sign[0] == "\t" for letter in line[_LABEL:])
+    return any(letter.sign[0] == "\t" for letter in line[_MAX_LABEL_LENGTH:])

@@ -5,16 +5,20 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
-from app.site.imports.domain.flow import is_cut, together
-from app.site.imports.domain.source import SourceCell, SourceParagraph, kept
+from app.site.imports.domain.flow import ends_mid_word, join_wrapped_lines
+from app.site.imports.domain.source import SourceCell, SourceParagraph, sanitize_text
 
 _GAP = 0.75  # of a line's height: wider than any space
 _SPACE = 0.25  # of its height too
 _CLOSE = 0.6  # of its height too: more lies between paragraphs than between lines
 _DIGITS_APART = 0.1  # a tab that ended just before its stop; digits are never spaced so
-_AN_ADDRESS = re.compile(r"\S*@\S*\n[a-z.-]+|[a-z]\S*\n\S*@\S*")  # that a narrow cell has broken
-_A_REST = re.compile(r"(?!(?:och|för|med|av|om|på|i|till|från|kommun)\b)(?:[a-zåäö]|\d\d?$)")
-_A_BULLET = re.compile(r"^[\ue000-\uf8ff]\s*")  # of Word's symbol fonts
+_BROKEN_EMAIL_PATTERN = re.compile(
+    r"\S*@\S*\n[a-z.-]+|[a-z]\S*\n\S*@\S*"
+)  # that a narrow cell has broken
+_WORD_REMAINDER_PATTERN = re.compile(
+    r"(?!(?:och|för|med|av|om|på|i|till|från|kommun)\b)(?:[a-zåäö]|\d\d?$)"
+)
+_BULLET_PATTERN = re.compile(r"^[\ue000-\uf8ff]\s*")  # of Word's symbol fonts
 
 
 class Letter(NamedTuple):
@@ -31,73 +35,105 @@ class Letter(NamedTuple):
 Letters = list[Letter]
 
 
-def lines_of(letters: Iterable[Letter]) -> list[Letters]:
+def group_into_lines(glyphs: Iterable[Letter]) -> list[Letters]:
     """Group characters into lines in writing order, which keeps a cell's lines together."""
     lines: list[Letters] = []
-    for one in letters:
-        last, sign = lines[-1][-1] if lines else None, one.sign
-        if last is None or not last.bottom <= (one.bottom + one.top) / 2 <= last.top:
+    for glyph in glyphs:
+        previous, char = lines[-1][-1] if lines else None, glyph.sign
+        if (
+            previous is None
+            or not previous.bottom <= (glyph.bottom + glyph.top) / 2 <= previous.top
+        ):
             lines.append([])
         else:
-            widest = _DIGITS_APART if (last.sign[-1] + sign).isdecimal() else _GAP
-            if one.left - last.right > widest * (one.top - one.bottom):
-                sign = f"\t{sign.strip()}"
-        lines[-1].append(one._replace(sign=sign))
+            widest = _DIGITS_APART if (previous.sign[-1] + char).isdecimal() else _GAP
+            if glyph.left - previous.right > widest * (glyph.top - glyph.bottom):
+                char = f"\t{char.strip()}"
+        lines[-1].append(glyph._replace(sign=char))
     return lines
 
 
-def text_of(line: Letters) -> str:
-    return _A_BULLET.sub("• ", "".join(one.sign for one in line).strip())
+def get_line_text(line: Letters) -> str:
+    return _BULLET_PATTERN.sub("• ", "".join(glyph.sign for glyph in line).strip())
 
 
-def is_close(line: Letters, following: Letters) -> bool:
+def is_directly_above(line: Letters, following: Letters) -> bool:
     """Say whether a line lies right below another, as in a paragraph."""
     height = line[-1].top - line[-1].bottom
     return -height < line[-1].bottom - following[0].top < height * _CLOSE
 
 
-def paragraphs_of(lines: Sequence[Letters], page: int, edge: float) -> Iterator[SourceParagraph]:
+def build_paragraphs(
+    lines: Sequence[Letters], page: int, right_edge: float
+) -> Iterator[SourceParagraph]:
     """Yield a paragraph per line, joining lines broken inside a word, address or number."""
     text = ""
     for line, following in zip(lines, [*lines[1:], []], strict=False):
-        text = together(text, text_of(line)) if text else text_of(line)
-        close = bool(following) and is_close(line, following)
-        if not (close and is_cut(text)):
-            wrapped = close and _had_no_room(line, following, edge)
-            starts = tuple(one.left for one in line if one is line[0] or one.sign[0] == "\t")
+        text = join_wrapped_lines(text, get_line_text(line)) if text else get_line_text(line)
+        close = bool(following) and is_directly_above(line, following)
+        if not (close and ends_mid_word(text)):
+            wrapped = close and _is_wrapped_at_edge(line, following, right_edge)
+            starts = tuple(
+                glyph.left for glyph in line if glyph is line[0] or glyph.sign[0] == "\t"
+            )
             bold = is_bold(line)
-            yield SourceParagraph(kept(text), bold=bold, page=page, wrapped=wrapped, starts=starts)
+            yield SourceParagraph(
+                sanitize_text(text), bold=bold, page=page, wrapped=wrapped, starts=starts
+            )
             text = ""
 
 
 def is_bold(line: Letters) -> bool:
     """Say whether all of a line is bold."""
-    return all(one.bold for one in line)
+    return all(glyph.bold for glyph in line)
 
 
-def _had_no_room(line: Letters, following: Letters, edge: float) -> bool:
-    end = next((one.left for one in following[1:] if one.sign[0].isspace()), following[-1].right)
+def _is_wrapped_at_edge(line: Letters, following: Letters, right_edge: float) -> bool:
+    first_word_end = next(
+        (glyph.left for glyph in following[1:] if glyph.sign[0].isspace()), following[-1].right
+    )
     space = (line[-1].top - line[-1].bottom) * _SPACE
-    return line[-1].right + space + end - following[0].left > edge
+    return line[-1].right + space + first_word_end - following[0].left > right_edge
 
 
-def cell_of(lines: Sequence[Letters], edge: float, page: int = 0) -> SourceCell:
+def build_cell(lines: Sequence[Letters], right_edge: float, page: int = 0) -> SourceCell:
     """Build a table cell, rejoining lines that were only wrapped by the cell's width."""
-    found = tuple(paragraphs_of(lines, page, edge))
-    full = {text_of(line) for line, below in pairwise(lines) if _is_full(line, below[0], edge)}
-    between = ["", *(_between(last, one, full) for last, one in pairwise(found))]
-    text = "".join(sign + one.text for sign, one in zip(between, found, strict=False))
-    return SourceCell(text, bold=bool(lines) and all(map(is_bold, lines)), paragraphs=found)
+    paragraphs = tuple(build_paragraphs(lines, page, right_edge))
+    full_lines = {
+        get_line_text(line)
+        for line, below in pairwise(lines)
+        if _is_filled_by_one_word(line, below[0], right_edge)
+    }
+    separators = [
+        "",
+        *(
+            _choose_line_separator(last, paragraph, full_lines)
+            for last, paragraph in pairwise(paragraphs)
+        ),
+    ]
+    text = "".join(
+        separator + paragraph.text
+        for separator, paragraph in zip(separators, paragraphs, strict=False)
+    )
+    return SourceCell(text, bold=bool(lines) and all(map(is_bold, lines)), paragraphs=paragraphs)
 
 
-def _is_full(line: Letters, following: Letter, edge: float) -> bool:
+def _is_filled_by_one_word(line: Letters, following: Letter, edge: float) -> bool:
     """Say whether one word fills a line, so that not even one more letter had room."""
     room = edge - line[-1].right
-    return " " not in text_of(line) and -1 < room < following.right - following.left
+    return " " not in get_line_text(line) and -1 < room < following.right - following.left
 
 
-def _between(line: SourceParagraph, following: SourceParagraph, full: set[str]) -> str:
+def _choose_line_separator(
+    line: SourceParagraph, following: SourceParagraph, full_lines: set[str]
+) -> str:
     if not line.wrapped or line.bold != following.bold or following.text.startswith("• "):
         return "\n"
-    broken = line.text in full and line.text[-1].isalnum() and _A_REST.match(following.text)
-    return "" if broken or _AN_ADDRESS.fullmatch(f"{line.text}\n{following.text}") else " "
+    broken = (
+        line.text in full_lines
+        and line.text[-1].isalnum()
+        and _WORD_REMAINDER_PATTERN.match(following.text)
+    )
+    return (
+        "" if broken or _BROKEN_EMAIL_PATTERN.fullmatch(f"{line.text}\n{following.text}") else " "
+    )

@@ -7,35 +7,37 @@ import zipfile
 from app.kernel.text import table_reader, workbook_reader
 from app.site.imports.domain import source
 
-_A_MAIL = re.compile(rb"(?im)^MIME-Version: ")
+_MIME_HEADER_PATTERN = re.compile(rb"(?im)^MIME-Version: ")
 
 
-def read(name: str, content: bytes) -> source.Source | None:
+def read_plain_text(name: str, content: bytes) -> source.Source | None:
     """Parse text both as lines and as a delimited table; None if it is not plain text."""
-    text = table_reader.as_plain_text(_of_a_mail(content) or table_reader.decode_text(content))
+    text = table_reader.as_plain_text(
+        _extract_email_text(content) or table_reader.decode_text(content)
+    )
     if text is None:
         return None
     max_rows = workbook_reader.MAX_ROWS * (10 if "BEGIN:VCALENDAR" in text[:100] else 1)
     text, rows = table_reader.parse_delimited(table_reader.limit_rows(text, max_rows))
     lines = tuple(
-        source.SourceParagraph(line) for line in map(source.kept, text.split("\n")) if line
+        source.SourceParagraph(line) for line in map(source.sanitize_text, text.split("\n")) if line
     )
-    table = source.table_of(rows) if rows else None
+    table = source.build_table(rows) if rows else None
     return source.Source(
-        name, source.SourceFormat.TEXT, lines, separated=table, raw=source.kept(text)
+        name, source.SourceFormat.TEXT, lines, separated=table, raw=source.sanitize_text(text)
     )
 
 
 def read_workbook(name: str, archive: zipfile.ZipFile) -> source.Source:
     """Return a table for each sheet that holds something."""
     sheets = workbook_reader.read_workbook(archive)
-    tables = tuple(table for table in map(_table, sheets) if table.lines)
-    remarks = tuple(source.kept(remark) for sheet in sheets for remark in sheet.cautions)
-    unread = tuple(source.kept(text) for sheet in sheets for text in sheet.unread)
+    tables = tuple(table for table in map(_convert_sheet, sheets) if table.lines)
+    remarks = tuple(source.sanitize_text(remark) for sheet in sheets for remark in sheet.cautions)
+    unread = tuple(source.sanitize_text(text) for sheet in sheets for text in sheet.unread)
     return source.Source(name, source.SourceFormat.WORKBOOK, tables, remarks=remarks, unread=unread)
 
 
-def _table(sheet: workbook_reader.FileSheet) -> source.SourceTable:
+def _convert_sheet(sheet: workbook_reader.FileSheet) -> source.SourceTable:
     rows = (
         [
             source.SourceCell(
@@ -45,12 +47,12 @@ def _table(sheet: workbook_reader.FileSheet) -> source.SourceTable:
         ]
         for row in sheet.cells
     )
-    return source.table_of(rows, sheet.name, hidden=sheet.hidden)
+    return source.build_table(rows, sheet.name, hidden=sheet.hidden)
 
 
-def _of_a_mail(content: bytes) -> str:
+def _extract_email_text(content: bytes) -> str:
     """Return subject and text of a mail that has been saved as a file (.eml)."""
-    if not _A_MAIL.search(content.replace(b"\r", b"").partition(b"\n\n")[0]):
+    if not _MIME_HEADER_PATTERN.search(content.replace(b"\r", b"").partition(b"\n\n")[0]):
         return ""
     mail = email.message_from_bytes(content, policy=email.policy.default)
     body = mail.get_body(("plain",))

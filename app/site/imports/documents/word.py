@@ -8,7 +8,7 @@ from app.kernel.text import unread, word_reader
 from app.site.imports.domain import source
 
 
-def read(name: str, archive: zipfile.ZipFile) -> source.Source | None:
+def read_word_file(name: str, archive: zipfile.ZipFile) -> source.Source | None:
     """Return the paragraphs and tables in order; None for an archive that is not Word's."""
     document = word_reader.read_document(archive)
     if document is None:
@@ -19,13 +19,13 @@ def read(name: str, archive: zipfile.ZipFile) -> source.Source | None:
         tuple(_convert_blocks(document.body)),
         margins=tuple(_flatten(document.margins)),
         remarks=_describe_struck_text(document),
-        unread=tuple(map(source.kept, document.unread)),
+        unread=tuple(map(source.sanitize_text, document.unread)),
     )
 
 
 def _describe_struck_text(document: word_reader.Document) -> tuple[str, ...]:
     texts = (text for p in word_reader.iter_paragraphs(document.body) for text in p.struck)
-    quotes = unread.quote_all(map(source.kept, texts))
+    quotes = unread.quote_all(map(source.sanitize_text, texts))
     remark = f"Filen har överstruken text: {quotes}. Kontrollera om den ska vara med."
     return (remark,) if quotes else ()
 
@@ -35,10 +35,12 @@ def _convert_blocks(
 ) -> Iterator[source.SourceParagraph | source.SourceTable]:
     for block in blocks:
         if isinstance(block, word_reader.Table):
-            if (table := source.table_of(_convert_rows(block))).lines:
+            if (table := source.build_table(_convert_rows(block))).lines:
                 yield table
-        elif (text := source.kept(block.text)) or (block.label and not block.struck):
-            yield source.SourceParagraph(text, source.kept(block.label), block.bold, block.heading)
+        elif (text := source.sanitize_text(block.text)) or (block.label and not block.struck):
+            yield source.SourceParagraph(
+                text, source.sanitize_text(block.label), block.bold, block.heading
+            )
 
 
 def _flatten(blocks: Iterable[word_reader.Block]) -> Iterator[source.SourceParagraph]:
@@ -63,9 +65,13 @@ def _convert_rows(table: word_reader.Table) -> Iterator[list[source.SourceCell]]
 
 def _convert_cell(cell: word_reader.Cell) -> source.SourceCell:
     """Convert a Word cell. A wholly struck-through one keeps its text for review."""
-    inside = list(word_reader.iter_paragraphs(cell.blocks))
-    struck = any(p.struck for p in inside) and not any(p.text.strip() for p in inside)
-    blocks = [replace(p, text=" ".join(p.struck)) for p in inside] if struck else cell.blocks
+    cell_paragraphs = list(word_reader.iter_paragraphs(cell.blocks))
+    struck = any(p.struck for p in cell_paragraphs) and not any(
+        p.text.strip() for p in cell_paragraphs
+    )
+    blocks = (
+        [replace(p, text=" ".join(p.struck)) for p in cell_paragraphs] if struck else cell.blocks
+    )
     paragraphs = tuple(_flatten(blocks))
     return source.SourceCell(
         "\n".join(paragraph.whole for paragraph in paragraphs),

@@ -14,7 +14,7 @@ Amount = tuple[int | None, int | str]
 SMALLEST_GRANT = 500_000  # öre
 
 _PROPER = r"[A-ZÅÄÖ][\w-]+"
-A_PARTY = re.compile(
+PARTY_PATTERN = re.compile(
     rf"{_PROPER} (?:kommun|stad)\b|Region {_PROPER}|Arbetsförmedlingen|Försäkringskassan"
 )
 _UNITS = r"tkr|kkr|ksek|tsek|mkr|mnkr|msek|tusen(?:tals?)?|miljon(?:er)?"
@@ -25,8 +25,12 @@ _MONEY = re.compile(
     re.IGNORECASE,
 )
 _UNIT = re.compile(rf"\b(?:{_UNITS})\b", re.IGNORECASE)
-_A_SUM = re.compile(r"\b(?:total\w*|sammanlagt|summa|tillsammans)\W*(?:\w+ )?$", re.IGNORECASE)
-_NOT_OURS = re.compile(r"\b(?:sökt\w*|utbetal\w*|förbruk\w*)\W*(?:\w+ )?$", re.IGNORECASE)
+_TOTAL_PATTERN = re.compile(
+    r"\b(?:total\w*|sammanlagt|summa|tillsammans)\W*(?:\w+ )?$", re.IGNORECASE
+)
+_NOT_GRANTED_PATTERN = re.compile(
+    r"\b(?:sökt\w*|utbetal\w*|förbruk\w*)\W*(?:\w+ )?$", re.IGNORECASE
+)
 _YEARLY = re.compile(r"per år|/ ?år\b|årligen|om året|vardera", re.IGNORECASE)
 _CASE = re.compile(
     r"\b(?:dnr|diarienr|diarienummer|ärende(?:nr|nummer)?)\b[.:\s]*"
@@ -39,12 +43,12 @@ _PARAGRAPH = re.compile(
     re.IGNORECASE,
 )
 _DELEGATED = re.compile(r"deleg|\bdel\b\.|ordförande|\bordf\b|förbundschef", re.IGNORECASE)
-_IN_A_LIST = re.compile(r"och|samt|för|år|under|varav|totalt|beviljat|belopp|budget")
+_LIST_WORD_PATTERN = re.compile(r"och|samt|för|år|under|varav|totalt|beviljat|belopp|budget")
 _DECIDED = re.compile(r"beslut|styrelse|bevilja|delega", re.IGNORECASE)
 
 
 @dataclass(slots=True)
-class Facts:
+class GrantFacts:
     """What has been parsed of one initiative; a date left as text could not be parsed."""
 
     name: str = ""
@@ -71,26 +75,26 @@ class Facts:
         return range(0)
 
 
-def unit_in(*texts: str) -> str:
+def find_amount_unit(*texts: str) -> str:
     """Return "tkr" or "mkr" from the first text that names a unit, else ""."""
     for text in texts:
-        if found := _UNIT.search(text):
-            return "mkr" if found[0].lower().startswith("m") else "tkr"
+        if match := _UNIT.search(text):
+            return "mkr" if match[0].lower().startswith("m") else "tkr"
         if re.search(r"\b(?:kr|kronor|sek)\b", text, re.IGNORECASE):
             break
     return ""
 
 
-def ore(text: str, unit: str = "") -> int | str:
+def parse_amount(text: str, unit: str = "") -> int | str:
     """Parse an amount to öre, or return the text; ``unit`` applies to a bare number."""
-    return times.or_text(
+    return times.parse_or_keep_text(
         parsing.parse_ore, f"{text} {unit}" if unit and text[-1].isdigit() else text
     )
 
 
 def may_be_grant(text: str, unit: str) -> bool:
     """Say whether a bare number is large enough to be a grant, and not a count or a §."""
-    amount = ore(text, unit)
+    amount = parse_amount(text, unit)
     return isinstance(amount, int) and amount >= SMALLEST_GRANT
 
 
@@ -99,72 +103,97 @@ def to_kronor(amount: int) -> float:
     return amount / 100 if amount % 100 else amount // 100
 
 
-def has_money(text: str) -> bool:
+def contains_amount(text: str) -> bool:
     return _MONEY.search(text) is not None
 
 
-def has_words_between(text: str) -> bool:
+def has_prose_between_amounts(text: str) -> bool:
     """Say whether the amounts are separated by more than the words of a list of years."""
     between = " ".join(_MONEY.split(text)[1:-1])
-    return not all(map(_IN_A_LIST.fullmatch, re.findall(r"[^\W\d]+", between.lower())))
+    return not all(map(_LIST_WORD_PATTERN.fullmatch, re.findall(r"[^\W\d]+", between.lower())))
 
 
-def first_fact(text: str) -> int:
+def find_first_fact_index(text: str) -> int:
     """Return the index of the first date, amount, § or case number, else the length."""
-    found = (one.search(text) for one in (times.PERIOD, times.DAY, _MONEY, _PARAGRAPH, _CASE))
-    return min((one.start() for one in found if one), default=len(text))
+    matches = (
+        pattern.search(text) for pattern in (times.PERIOD, times.DAY, _MONEY, _PARAGRAPH, _CASE)
+    )
+    return min((match.start() for match in matches if match), default=len(text))
 
 
-def _without(text: str, found: re.Match[str]) -> str:
-    return f"{text[: found.start()]};{text[found.end() :]}"
+def _remove_match(text: str, match: re.Match[str]) -> str:
+    return f"{text[: match.start()]};{text[match.end() :]}"
 
 
-def take_decision(facts: Facts, text: str) -> str:
+def extract_decision(facts: GrantFacts, text: str) -> str:
     """Store the case number, § and delegation in ``facts``; return the remaining text."""
-    if found := _CASE.search(text):
-        facts.case, text = found[1], _without(text, found)
-    if found := _PARAGRAPH.search(text):
-        facts.paragraph, text = found[1] or found[2], _without(text, found)
+    if match := _CASE.search(text):
+        facts.case, text = match[1], _remove_match(text, match)
+    if match := _PARAGRAPH.search(text):
+        facts.paragraph, text = match[1] or match[2], _remove_match(text, match)
     facts.delegated |= _DELEGATED.search(text) is not None
     return text
 
 
-def take_period(facts: Facts, text: str) -> str:
+def extract_period(facts: GrantFacts, text: str) -> str:
     """Store the period in ``facts``, preferring dates to years; return the remaining text."""
     periods = [
-        one for one in times.PERIOD.finditer(text) if not re.search(r"\d och \d{4}$", one[0])
+        match for match in times.PERIOD.finditer(text) if not re.search(r"\d och \d{4}$", match[0])
     ]
-    if found := max(periods, key=lambda one: len(one[0]), default=None):
-        facts.starts_on, facts.ends_on = times.period(found)
-        return _without(text, found)
+    if longest := max(periods, key=lambda match: len(match[0]), default=None):
+        facts.starts_on, facts.ends_on = times.parse_period(longest)
+        return _remove_match(text, longest)
     return text
 
 
-def take_day(facts: Facts, text: str) -> str:
+def extract_decision_date(facts: GrantFacts, text: str) -> str:
     """Store the decision date (or the only date) in ``facts``; return the remaining text."""
-    days = list(times.DAY.finditer(text))
-    said = (one for one in days if _DECIDED.search(text[max(0, one.start() - 30) : one.start()]))
-    if found := next(said, days[0] if len(days) == 1 else None):
-        facts.decided_on = times.day(found["day"])
+    date_matches = list(times.DAY.finditer(text))
+    decision_matches = (
+        match
+        for match in date_matches
+        if _DECIDED.search(text[max(0, match.start() - 30) : match.start()])
+    )
+    if decision_match := next(
+        decision_matches, date_matches[0] if len(date_matches) == 1 else None
+    ):
+        facts.decided_on = times.parse_date_or_text(decision_match["day"])
     return times.DAY.sub(";", text)
 
 
-def amounts_in(text: str, years: range, unit: str = "") -> list[Amount]:
+def parse_yearly_amounts(text: str, years: range, unit: str = "") -> list[Amount]:
     """Parse the amounts in a text without dates, each with its adjacent year."""
-    every = [one for one in _MONEY.finditer(text) if not _NOT_OURS.search(text[: one.start()])]
+    all_matches = [
+        match
+        for match in _MONEY.finditer(text)
+        if not _NOT_GRANTED_PATTERN.search(text[: match.start()])
+    ]
     parts = [
-        one
-        for one in every
-        if not _A_SUM.search(text[: one.start()]) and not re.match(r"\W*varav", text[one.end() :])
-    ] or every
-    amounts = [ore(one[0], unit) for one in parts]
-    blanked = _MONEY.sub(lambda one: " " * len(one[0]), text)
-    named = list(times.YEAR.finditer(blanked))
+        match
+        for match in all_matches
+        if not _TOTAL_PATTERN.search(text[: match.start()])
+        and not re.match(r"\W*varav", text[match.end() :])
+    ] or all_matches
+    amounts = [parse_amount(match[0], unit) for match in parts]
+    blanked = _MONEY.sub(lambda match: " " * len(match[0]), text)
+    year_matches = list(times.YEAR.finditer(blanked))
     if len(parts) == 1 and _YEARLY.search(text):
-        return [(year, amounts[0]) for year in [int(one[0]) for one in named] or years]
-    if not parts or len(named) < len(parts):
+        return [(year, amounts[0]) for year in [int(match[0]) for match in year_matches] or years]
+    if not parts or len(year_matches) < len(parts):
         return [(None, amount) for amount in amounts]
-    after = [next((y for y in named if y.start() >= one.end()), None) for one in parts]
-    before = [next((y for y in named[::-1] if y.end() <= one.start()), None) for one in parts]
+    after = [
+        next((year_match for year_match in year_matches if year_match.start() >= match.end()), None)
+        for match in parts
+    ]
+    before = [
+        next(
+            (year_match for year_match in year_matches[::-1] if year_match.end() <= match.start()),
+            None,
+        )
+        for match in parts
+    ]
     paired = after if None not in after and len(set(after)) == len(after) else before
-    return [(int(y[0]) if y else None, amount) for y, amount in zip(paired, amounts, strict=True)]
+    return [
+        (int(year_match[0]) if year_match else None, amount)
+        for year_match, amount in zip(paired, amounts, strict=True)
+    ]

@@ -6,13 +6,13 @@ from collections.abc import Iterable, Sequence
 from enum import Enum, auto
 
 from app.site.imports.domain import grant_facts, times
-from app.site.imports.domain.heads import Head
+from app.site.imports.domain.headers import TableHeader
 from app.site.imports.domain.source import SourceLine
 
-NOTHING = re.compile(r"[-\s]*(?:0(?:,0+)?)?\s*(?:t?kr)?")
+EMPTY_AMOUNT_PATTERN = re.compile(r"[-\s]*(?:0(?:,0+)?)?\s*(?:t?kr)?")
 _SUM_WORD = re.compile(r"(?i)\b(?:(?:del|total)?summa|totalt?|s:a|sammanlagt)\b")
 _PART = re.compile(r"(?i)\W*(?:varav|därav)\b")  # only leaves the row to the person
-_DATED = ("starts_on", "ends_on", "period", "decided_on", "paragraph", "case")
+_DATED_COLUMNS = ("starts_on", "ends_on", "period", "decided_on", "paragraph", "case")
 
 
 class RowRole(Enum):
@@ -25,24 +25,27 @@ class RowRole(Enum):
     BARE = auto()  # only a name and amounts, where other rows say more
 
 
-class Sums:
+class RowClassifier:
     """Classifies a table's rows. A label alone never makes a sum; it only confirms one."""
 
-    def __init__(self, head: Head, money: Sequence[int]) -> None:
+    def __init__(self, head: TableHeader, amount_columns: Sequence[int]) -> None:
         self.head = head
-        self.amounts = [_read_amounts(line, money) for line in head.below]
+        self.amounts = [_read_amounts(line, amount_columns) for line in head.below]
         self.has_facts = any(map(self._has_facts, head.below))
         self.items = [
             index
             for index, line in enumerate(head.below)
-            if (self._has_facts(line) and (self._is_dated(line) or not self._is_labelled(line)))
-            or not (self._is_labelled(line) or (self.has_facts and head.text(line, "name")))
+            if (
+                self._has_facts(line)
+                and (self._is_dated(line) or not self._is_labelled_as_sum(line))
+            )
+            or not (self._is_labelled_as_sum(line) or (self.has_facts and head.text(line, "name")))
         ]
 
     def classify(self, index: int) -> RowRole:
         """Return what the row at an index below the head is."""
         line = self.head.below[index]
-        is_labelled = self._is_labelled(line)
+        is_labelled = self._is_labelled_as_sum(line)
         if _PART.match(self.head.text(line, "name")):
             return RowRole.BARE
         if self._has_facts(line):
@@ -57,19 +60,19 @@ class Sums:
         return RowRole.POSSIBLE_SUM if is_possible else RowRole.ITEM
 
     def _is_dated(self, line: SourceLine) -> bool:
-        return any(re.search(r"\d", self.head.text(line, name)) for name in _DATED)
+        return any(re.search(r"\d", self.head.text(line, name)) for name in _DATED_COLUMNS)
 
     def _has_facts(self, line: SourceLine) -> bool:
         name, owner = self.head.text(line, "name"), self.head.text(line, "owner")
         return self._is_dated(line) or bool(name and owner and owner not in name)
 
-    def _is_labelled(self, line: SourceLine) -> bool:
+    def _is_labelled_as_sum(self, line: SourceLine) -> bool:
         has_words = re.search(r"[^\W\d]{4}", line.text) or self.head.text(line, "name")
         return bool(_SUM_WORD.search(line.text)) or not (has_words or self.head.text(line, "year"))
 
     def _count_terms(self, index: int) -> int:
         """Return how many items next to a row, or of its year, add up to it; 0 when none do."""
-        year = times.year_in(self.head.below[index].text)
+        year = times.find_year(self.head.below[index].text)
         runs = (
             (n for n in reversed(self.items) if n < index),
             (n for n in self.items if n > index),
@@ -79,9 +82,9 @@ class Sums:
                 if n != index and self.head.text(self.head.below[n], "year") == str(year)
             ),
         )
-        return max(self._count_until(self.amounts[index], run) for run in runs)
+        return max(self._count_rows_to_reach(self.amounts[index], run) for run in runs)
 
-    def _count_until(self, target: Counter[int], run: Iterable[int]) -> int:
+    def _count_rows_to_reach(self, target: Counter[int], run: Iterable[int]) -> int:
         total: Counter[int] = Counter()
         for count, index in enumerate(run if target else (), start=1):
             total.update(self.amounts[index])
@@ -93,6 +96,10 @@ class Sums:
 
 
 def _read_amounts(line: SourceLine, columns: Sequence[int]) -> Counter[int]:
-    texts = {n: times.flat(line.at(n).text) for n in columns}
-    amounts = {n: grant_facts.ore(text) for n, text in texts.items() if not NOTHING.fullmatch(text)}
+    texts = {n: times.normalize_text(line.at(n).text) for n in columns}
+    amounts = {
+        n: grant_facts.parse_amount(text)
+        for n, text in texts.items()
+        if not EMPTY_AMOUNT_PATTERN.fullmatch(text)
+    }
     return Counter({n: amount for n, amount in amounts.items() if isinstance(amount, int)})

@@ -5,13 +5,13 @@ from collections.abc import Iterator
 
 from app.site.imports.domain import flow, grant_facts, grant_words, times
 from app.site.imports.domain.grant_columns import COLUMNS
-from app.site.imports.domain.grant_facts import A_PARTY, Facts
+from app.site.imports.domain.grant_facts import PARTY_PATTERN, GrantFacts
 from app.site.imports.domain.mapping import Mapper
-from app.site.imports.domain.source import Source, SourceParagraph, SourceTable, key
+from app.site.imports.domain.source import Source, SourceParagraph, SourceTable, comparison_key
 
-_LABELS = {key(word): name for name, words in COLUMNS.items() for word in words}
+_LABELS = {comparison_key(word): name for name, words in COLUMNS.items() for word in words}
 _LABELLED = re.compile(r"([^:\t]{1,30})[:\t]\s*(.*)", re.DOTALL)
-_GOES_ON = re.compile(
+_CONTINUATION_PATTERN = re.compile(
     r"(?:bevilja|beslut|dnr|ordförandebeslut|delegation|styrelsens? (?:\d|beslut\b)"
     r"|insatsen [a-zåäö]|den |\d|§)",
     re.IGNORECASE,
@@ -29,10 +29,10 @@ _ENDS = (
     r"|och (?:pågår|löper|har|får|fick|bevilja\w*))\b|(?: för)? \d)"
 )
 _NAME = re.compile(rf"(.+?){_ENDS}")
-_CALLED = re.compile(
+_NAMED_INITIATIVE_PATTERN = re.compile(
     rf"\b(?i:insatsen|projektet|förstudien) (?:[”\"]([^”\"]+)|([A-ZÅÄÖ].*?){_ENDS})"
 )
-_OWNED = re.compile(
+_OWNER_PATTERN = re.compile(
     rf"\b(?i:(?:\w*ägare|huvudman)(?: är|:)?|drivs av|ägs av|hos) ([A-ZÅÄÖ].*?){_ENDS}"
     r"|\bmed ([A-ZÅÄÖ][^,.]*?) som (?:\w*ägare|huvudman)"
 )
@@ -45,35 +45,35 @@ _NOT_COUNTED = re.compile(
 _LONGEST_NAME = 80
 
 
-def read(source: Source, mapper: Mapper) -> Iterator[Facts]:
+def read_grant_texts(source: Source, mapper: Mapper) -> Iterator[GrantFacts]:
     """Yield each initiative that the text names with an amount."""
     is_list_of_grants = grant_words.says_granted(source.text.partition("\n")[0])
-    for lines in filter(_has_a_grant, _chunks(source)):
-        facts = _facts(lines)
+    for lines in filter(_contains_amount, _group_lines_by_initiative(source)):
+        facts = _parse_facts(lines)
         mapper.use_text(facts.read)
-        if grant_words.says_only_no(facts.read):
+        if grant_words.says_not_granted(facts.read):
             facts.omitted = "Texten tyder på att beloppet inte är beviljat."
         elif not grant_words.says_granted(f"{facts.read} {'beviljat' * is_list_of_grants}"):
             facts.doubt = facts.doubt or "Det framgår inte säkert att beloppet är beviljat."
         yield facts
 
 
-def _has_a_grant(lines: list[str]) -> bool:
-    return grant_facts.has_money(times.flat(" ".join(lines)))
+def _contains_amount(lines: list[str]) -> bool:
+    return grant_facts.contains_amount(times.normalize_text(" ".join(lines)))
 
 
-def _lines(source: Source) -> Iterator[str]:
+def _list_lines(source: Source) -> Iterator[str]:
     """Yield the paragraphs whole; a table of labels and values reads as lines of both."""
-    for block in flow.flowed(
-        flow.unwrapped(source), lambda line, _: re.search(r"\d\.$", line)
+    for block in flow.reflow_paragraphs(
+        flow.strip_email_wrapping(source), lambda line, _: re.search(r"\d\.$", line)
     ).blocks:
         if not isinstance(block, SourceParagraph):
-            yield from _of_table(block)
+            yield from _flatten_table(block)
         else:
             yield from _BULLET.sub("", _NEXT_LABEL.sub("\n", block.text)).split("\n")
 
 
-def _of_table(table: SourceTable) -> Iterator[str]:
+def _flatten_table(table: SourceTable) -> Iterator[str]:
     """Yield each table row as a line, or each amount with the year of its column."""
     head, *below = table.lines
     years = [n for n, cell in enumerate(head.cells) if times.YEAR.fullmatch(cell.text)]
@@ -82,76 +82,112 @@ def _of_table(table: SourceTable) -> Iterator[str]:
         return
     for line in below:
         label = "" if 0 in years else line.at(0).text
-        unit = grant_facts.unit_in(label, head.text) or "kr"
+        unit = grant_facts.find_amount_unit(label, head.text) or "kr"
         for year, text in ((head.at(n).text, line.at(n).text) for n in years):
             if text[:1].isdigit():
                 yield f"{year}: {label} {text} {unit if text[-1].isdigit() else ''}"
 
 
-def _label(line: str) -> tuple[str, str]:
+def _split_label(line: str) -> tuple[str, str]:
     """Split a line such as "Ägare: Björkå kommun" into the field name and its value."""
-    found = _LABELLED.fullmatch(line)
-    name = _LABELS.get(key(times.YEAR.sub("", found[1])), "") if found else ""
-    return (name, found[2]) if found and name else ("", line)
+    match = _LABELLED.fullmatch(line)
+    name = _LABELS.get(comparison_key(times.YEAR.sub("", match[1])), "") if match else ""
+    return (name, match[2]) if match and name else ("", line)
 
 
-def _chunks(source: Source) -> list[list[str]]:
-    found: list[list[str]] = [[]]
-    for line in filter(None, map(str.strip, _lines(source))):
-        flat, label = times.flat(line), _label(line)[0]
-        bare = grant_facts.first_fact(flat) == len(flat)
-        title = bare and not label and _TITLE.search(line)
-        if title or _SUM.match(line) or (_OTHERS_MONEY.match(line) and _has_a_grant(found[-1])):
+def _group_lines_by_initiative(source: Source) -> list[list[str]]:
+    groups: list[list[str]] = [[]]
+    for line in filter(None, map(str.strip, _list_lines(source))):
+        flat, label = times.normalize_text(line), _split_label(line)[0]
+        has_no_facts = grant_facts.find_first_fact_index(flat) == len(flat)
+        title = has_no_facts and not label and _TITLE.search(line)
+        if (
+            title
+            or _SUM.match(line)
+            or (_OTHERS_MONEY.match(line) and _contains_amount(groups[-1]))
+        ):
             continue
-        is_a_name = bare and len(line) < _LONGEST_NAME and not line.endswith(".")
-        paid = _has_a_grant(found[-1])
-        begins = not label and not _GOES_ON.match(flat) and not A_PARTY.fullmatch(line)
-        called = _CALLED.search(flat) if paid and grant_facts.has_money(flat) else None
-        another = called and (called[1] or called[2]) not in " ".join(found[-1])
-        if label == "name" or another or (begins and (is_a_name or (paid and not bare))):
-            found.append([])
-        if found[-1] or not bare or is_a_name or label:
-            found[-1].append(line)
-    return found
+        is_a_name = has_no_facts and len(line) < _LONGEST_NAME and not line.endswith(".")
+        has_amount = _contains_amount(groups[-1])
+        may_start_group = (
+            not label
+            and not _CONTINUATION_PATTERN.match(flat)
+            and not PARTY_PATTERN.fullmatch(line)
+        )
+        name_match = (
+            _NAMED_INITIATIVE_PATTERN.search(flat)
+            if has_amount and grant_facts.contains_amount(flat)
+            else None
+        )
+        names_other_initiative = name_match and (name_match[1] or name_match[2]) not in " ".join(
+            groups[-1]
+        )
+        if (
+            label == "name"
+            or names_other_initiative
+            or (may_start_group and (is_a_name or (has_amount and not has_no_facts)))
+        ):
+            groups.append([])
+        if groups[-1] or not has_no_facts or is_a_name or label:
+            groups[-1].append(line)
+    return groups
 
 
-def _facts(lines: list[str]) -> Facts:
-    facts, loose = Facts(read="\n".join(lines)), []
+def _parse_facts(lines: list[str]) -> GrantFacts:
+    facts, unlabelled_lines = GrantFacts(read="\n".join(lines)), []
     for line in lines:
-        label, value = _label(line)
+        label, value = _split_label(line)
         if label in {"name", "owner", "direction"}:
             setattr(facts, label, value.rstrip("."))
         elif label in {"starts_on", "ends_on"}:
-            setattr(facts, label, times.bound(times.flat(value), last=label == "ends_on"))
+            setattr(
+                facts,
+                label,
+                times.parse_period_bound(times.normalize_text(value), last=label == "ends_on"),
+            )
         else:
-            loose.append(times.flat(line))
-    text = "\n".join(loose)
-    _name(facts, text)
-    text = text.replace(times.flat(facts.name), "", 1)  # a year in its name is none of the money's
-    text = grant_facts.take_period(facts, grant_facts.take_decision(facts, text))
-    facts.amounts = grant_facts.amounts_in(grant_facts.take_day(facts, text), facts.years)
-    if found := _NOT_COUNTED.search(" ".join(text.split())):
-        facts.doubt = f"Det står ”{found[0]}”. Räkna själv ut vad som gäller för varje år."
-    elif grant_facts.has_words_between(text):
+            unlabelled_lines.append(times.normalize_text(line))
+    text = "\n".join(unlabelled_lines)
+    _extract_name_and_owner(facts, text)
+    text = text.replace(
+        times.normalize_text(facts.name), "", 1
+    )  # a year in its name is none of the money's
+    text = grant_facts.extract_period(facts, grant_facts.extract_decision(facts, text))
+    facts.amounts = grant_facts.parse_yearly_amounts(
+        grant_facts.extract_decision_date(facts, text), facts.years
+    )
+    if match := _NOT_COUNTED.search(" ".join(text.split())):
+        facts.doubt = f"Det står ”{match[0]}”. Räkna själv ut vad som gäller för varje år."
+    elif grant_facts.has_prose_between_amounts(text):
         facts.doubt = "Texten nämner flera belopp. Ta bara med dem som förbundet har beviljat."
     return facts
 
 
-def _name(facts: Facts, text: str) -> None:
+def _extract_name_and_owner(facts: GrantFacts, text: str) -> None:
     """Store name and owner in ``facts``: as the sentence states them, else from its start."""
-    lead = text[: grant_facts.first_fact(text)]
-    parts = [one.strip('”" .:') for one in re.split(r"[,;()\t\n]|[.:] | - ", lead)]
-    parts = [one for one in parts if one and not _GOES_ON.match(one) and key(one) not in _LABELS]
-    called, owned, party = _CALLED.search(text), _OWNED.search(text), A_PARTY.search(text)
-    if parts and A_PARTY.fullmatch(parts[0]):
+    lead = text[: grant_facts.find_first_fact_index(text)]
+    parts = [part.strip('”" .:') for part in re.split(r"[,;()\t\n]|[.:] | - ", lead)]
+    parts = [
+        part
+        for part in parts
+        if part and not _CONTINUATION_PATTERN.match(part) and comparison_key(part) not in _LABELS
+    ]
+    name_match, owner_match, party = (
+        _NAMED_INITIATIVE_PATTERN.search(text),
+        _OWNER_PATTERN.search(text),
+        PARTY_PATTERN.search(text),
+    )
+    if parts and PARTY_PATTERN.fullmatch(parts[0]):
         parts[:2] = parts[1::-1]
-    first = parts[0] if parts else ""
-    if called and not text.startswith(f"{first}\n"):
-        first = called[1] or called[2]
-    elif not re.match(rf"{re.escape(first)}(?:[,\t\n]| \(| - |$)", text) or _OWNED.search(first):
-        first = found[1] if (found := _NAME.match(first)) else first
-    facts.name = facts.name or first
-    second = parts[1] if parts[1:] and parts[1][0].isupper() and not called else ""
-    second = found[1] if (found := _NAME.match(second)) else second
-    said = (owned[1] or owned[2]) if owned else ""
-    facts.owner = facts.owner or said or second or (party[0] if party else "")
+    name = parts[0] if parts else ""
+    if name_match and not text.startswith(f"{name}\n"):
+        name = name_match[1] or name_match[2]
+    elif not re.match(rf"{re.escape(name)}(?:[,\t\n]| \(| - |$)", text) or _OWNER_PATTERN.search(
+        name
+    ):
+        name = match[1] if (match := _NAME.match(name)) else name
+    facts.name = facts.name or name
+    second_part = parts[1] if parts[1:] and parts[1][0].isupper() and not name_match else ""
+    second_part = match[1] if (match := _NAME.match(second_part)) else second_part
+    stated_owner = (owner_match[1] or owner_match[2]) if owner_match else ""
+    facts.owner = facts.owner or stated_owner or second_part or (party[0] if party else "")

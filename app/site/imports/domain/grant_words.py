@@ -25,12 +25,16 @@ _NEUTRAL = re.compile(
 )
 
 
-def suggest(text: str, known: Container[str] = ()) -> str:
+def guess_status(text: str, neutral_words: Container[str] = ()) -> str:
     """Classify a text as GRANTED or NOT_GRANTED by its words; "" when unsure.
 
     ``neutral_words`` are ignored, such as the initiatives' own names.
     """
-    words = [w for w in split_words(text) if w not in known and not _NEUTRAL.fullmatch(w)]
+    words = [
+        word
+        for word in split_words(text)
+        if word not in neutral_words and not _NEUTRAL.fullmatch(word)
+    ]
     if any(map(_GRANTED.fullmatch, words)):
         words = [word for word in words if word != "ansökningar"]
     if any(map(_NOT_GRANTED.fullmatch, words)):
@@ -38,14 +42,14 @@ def suggest(text: str, known: Container[str] = ()) -> str:
     return GRANTED if all(map(_GRANTED.fullmatch, words)) else ""
 
 
-def says_only_no(text: str) -> bool:
+def says_not_granted(text: str) -> bool:
     """Say whether a text has a word against granting, and none of granting."""
-    return suggest(text) == NOT_GRANTED and not any(map(_GRANTED.fullmatch, split_words(text)))
+    return guess_status(text) == NOT_GRANTED and not any(map(_GRANTED.fullmatch, split_words(text)))
 
 
 def says_granted(text: str) -> bool:
     """Say whether a text has a word of granting, and none against it."""
-    return any(map(_GRANTED.fullmatch, split_words(text))) and suggest(text) != NOT_GRANTED
+    return any(map(_GRANTED.fullmatch, split_words(text))) and guess_status(text) != NOT_GRANTED
 
 
 def split_words(text: str) -> list[str]:

@@ -15,7 +15,7 @@ from app.kernel.core.errors import DomainError
 
 _MAX_REPETITIONS = 200  # of one event
 _MAX_DAYS = 20_000  # in one file
-_OFTEN = {"SECONDLY", "MINUTELY", "HOURLY"}
+_SUBDAILY_FREQUENCIES = {"SECONDLY", "MINUTELY", "HOURLY"}
 
 
 @dataclass(slots=True)
@@ -39,26 +39,34 @@ class CalendarEntry:
     where: str = ""
 
 
-def is_one(text: str) -> bool:
+def is_icalendar(text: str) -> bool:
     return text.lstrip().upper().startswith("BEGIN:VCALENDAR")
 
 
-def read(name: str, text: str) -> list[CalendarEntry]:
+def parse_icalendar(name: str, text: str) -> list[CalendarEntry]:
     """Parse every event occurrence; raise DomainError if the file is damaged."""
     trimmed = re.sub(r"(?<! ) +\n(?![ \t])", "\n", text)  # but not where a line goes on below
     try:
         calendars = Calendar.from_ical(trimmed.strip().encode(), multiple=True)
         events: list[Any] = [
-            event for one in calendars for event in one.walk("VEVENT") if "DTSTART" in event
+            event
+            for calendar in calendars
+            for event in calendar.walk("VEVENT")
+            if "DTSTART" in event
         ]
-        newest = {_which(one): _sequence(one) for one in sorted(events, key=_sequence)}
+        newest = {
+            _get_event_key(event): _get_sequence(event)
+            for event in sorted(events, key=_get_sequence)
+        }
         events = [
-            one for one in events if "UID" not in one or _sequence(one) == newest[_which(one)]
+            event
+            for event in events
+            if "UID" not in event or _get_sequence(event) == newest[_get_event_key(event)]
         ]
         moved = {
-            (one.get("UID"), _swedish(one["RECURRENCE-ID"].dt).date())
-            for one in events
-            if "RECURRENCE-ID" in one
+            (event.get("UID"), _to_swedish_time(event["RECURRENCE-ID"].dt).date())
+            for event in events
+            if "RECURRENCE-ID" in event
         }
         entries = (entry for event in events for entry in _list_entries(event, moved))
         days = list(islice(entries, _MAX_DAYS + 1))
@@ -71,39 +79,44 @@ def read(name: str, text: str) -> list[CalendarEntry]:
     return days
 
 
-def _which(event: Any) -> tuple[str, object]:
+def _get_event_key(event: Any) -> tuple[str, object]:
     """Return the key that an event shares with its earlier revisions."""
     return str(event.get("UID")), event["RECURRENCE-ID"].dt if "RECURRENCE-ID" in event else None
 
 
-def _sequence(event: Any) -> int:
+def _get_sequence(event: Any) -> int:
     return int(event.get("SEQUENCE", 0))
 
 
-def _moment(value: date) -> datetime:
+def _to_aware_datetime(value: date) -> datetime:
     """Return a day as its midnight, and a time without a zone as Swedish."""
     moment = value if isinstance(value, datetime) else datetime.combine(value, time())
     return moment if moment.tzinfo else moment.replace(tzinfo=STOCKHOLM)
 
 
-def _swedish(value: date) -> datetime:
-    return _moment(value).astimezone(STOCKHOLM)
+def _to_swedish_time(value: date) -> datetime:
+    return _to_aware_datetime(value).astimezone(STOCKHOLM)
 
 
-def _listed(event: Any, name: str) -> list[datetime]:
-    given = event.get(name, [])
-    lists = given if isinstance(given, list) else [given]
-    return [_swedish(one.dt) for each in lists for one in each.dts]
+def _list_property_times(event: Any, name: str) -> list[datetime]:
+    property_value = event.get(name, [])
+    lists = property_value if isinstance(property_value, list) else [property_value]
+    return [_to_swedish_time(entry.dt) for date_list in lists for entry in date_list.dts]
 
 
 def _list_entries(event: Any, moved: set[tuple[Any, date]]) -> list[CalendarEntry]:
     """Return an event's days. The last one says so if the series goes on unread."""
-    first = _moment(event["DTSTART"].dt)
-    repeats = list(islice(_repeated(event, first), _MAX_REPETITIONS + 1))
-    starts = set(map(_swedish, (first, *repeats[:_MAX_REPETITIONS], *_listed(event, "RDATE"))))
-    excluded = {moment.date() for moment in _listed(event, "EXDATE")}
+    first = _to_aware_datetime(event["DTSTART"].dt)
+    repeats = list(islice(_expand_recurrences(event, first), _MAX_REPETITIONS + 1))
+    starts = set(
+        map(
+            _to_swedish_time,
+            (first, *repeats[:_MAX_REPETITIONS], *_list_property_times(event, "RDATE")),
+        )
+    )
+    excluded = {moment.date() for moment in _list_property_times(event, "EXDATE")}
     entries = [
-        _entry(event, start)
+        _build_entry(event, start)
         for start in sorted(starts)
         if start.date() not in excluded
         and ("RECURRENCE-ID" in event or (event.get("UID"), start.date()) not in moved)
@@ -112,38 +125,42 @@ def _list_entries(event: Any, moved: set[tuple[Any, date]]) -> list[CalendarEntr
         entries[
             -1
         ].cut_off = f"Serien fortsätter, men bara de första {_MAX_REPETITIONS} gångerna läses."
-    elif entries and _OFTEN & set(vRecur(event.get("RRULE", {})).get("FREQ", ())):
+    elif entries and _SUBDAILY_FREQUENCIES & set(vRecur(event.get("RRULE", {})).get("FREQ", ())):
         entries[-1].cut_off = "Händelsen upprepas flera gånger om dagen. Bara den första läses."
     return entries
 
 
-def _repeated(event: Any, first: datetime) -> Iterator[datetime]:
+def _expand_recurrences(event: Any, first: datetime) -> Iterator[datetime]:
     """Yield the repetitions; a series without an end is followed through next year."""
     rule: Any = vRecur(event.get("RRULE", {}))
-    if not rule or _OFTEN & set(rule["FREQ"]):
+    if not rule or _SUBDAILY_FREQUENCIES & set(rule["FREQ"]):
         return
     until = rule.pop("UNTIL", [date(max(first.year, today().year) + 1, 12, 31)])[0]
-    last = _swedish(until if isinstance(until, datetime) else datetime.combine(until, time.max))
+    last = _to_swedish_time(
+        until if isinstance(until, datetime) else datetime.combine(until, time.max)
+    )
     for start in rrulestr(rule.to_ical().decode(), dtstart=first):
         if start > last:
             return
         yield start
 
 
-def _entry(event: Any, start: datetime) -> CalendarEntry:
-    what, place = (" ".join(str(event.get(name, "")).split()) for name in ("SUMMARY", "LOCATION"))
-    first = event["DTSTART"].dt
-    lasts = event["DURATION"].dt if "DURATION" in event else timedelta()
-    if "DTEND" in event:
-        lasts = _swedish(event["DTEND"].dt) - _swedish(first)
-    end = start + lasts
-    entry = CalendarEntry(
-        start.date(), what, place=place, cancelled=event.get("STATUS") == "CANCELLED"
+def _build_entry(event: Any, start: datetime) -> CalendarEntry:
+    summary, place = (
+        " ".join(str(event.get(name, "")).split()) for name in ("SUMMARY", "LOCATION")
     )
-    when = f"{start:%Y-%m-%d}"
+    first = event["DTSTART"].dt
+    duration = event["DURATION"].dt if "DURATION" in event else timedelta()
+    if "DTEND" in event:
+        duration = _to_swedish_time(event["DTEND"].dt) - _to_swedish_time(first)
+    end = start + duration
+    entry = CalendarEntry(
+        start.date(), summary, place=place, cancelled=event.get("STATUS") == "CANCELLED"
+    )
+    time_text = f"{start:%Y-%m-%d}"
     if start.time() != time() or end.time() != time():
-        entry.starts_at, entry.ends_at = start.time(), end.time() if lasts else ""
+        entry.starts_at, entry.ends_at = start.time(), end.time() if duration else ""
         entry.ends_on = end.date() if end.date() != start.date() else ""
-        when = f"{start:%Y-%m-%d %H.%M}–{end:%H.%M}"
-    entry.read = " | ".join(filter(None, (when, what, place)))
+        time_text = f"{start:%Y-%m-%d %H.%M}–{end:%H.%M}"
+    entry.read = " | ".join(filter(None, (time_text, summary, place)))
     return entry

@@ -12,10 +12,18 @@ from app.funding.applications.domain import DIRECTION_WORDS, InitiativeDirection
 from app.kernel.core.errors import DomainError
 from app.kernel.core.money import format_kronor
 from app.site.imports.domain import grant_facts, grant_tables, grant_texts
-from app.site.imports.domain.grant_facts import Amount, Facts
+from app.site.imports.domain.grant_facts import Amount, GrantFacts
 from app.site.imports.domain.mapping import Mapper
-from app.site.imports.domain.rows import Context, Field, Group, ImportRow, Type, plain, taken
-from app.site.imports.domain.source import Source, SourceFormat, key
+from app.site.imports.domain.rows import (
+    Context,
+    Field,
+    Group,
+    ImportRow,
+    Type,
+    list_included_rows,
+    to_json_value,
+)
+from app.site.imports.domain.source import Source, SourceFormat, comparison_key
 
 INITIATIVE = Group(
     "initiative",
@@ -58,36 +66,36 @@ SENTENCES = {
 }
 
 _YEARS = range(2000, 2100)
-_FILLED = ("owner", "decided_on", "paragraph", "delegated", "case", "direction", "doubt")
+_MERGED_FIELDS = ("owner", "decided_on", "paragraph", "delegated", "case", "direction", "doubt")
 _OPTIONAL = ("starts_on", "ends_on", "decided_on", "paragraph")
 
 
-def read(source: Source, context: Context, mapper: Mapper) -> list[ImportRow]:
+def read_initiatives(source: Source, context: Context, mapper: Mapper) -> list[ImportRow]:
     """Parse a source into one row per initiative, merging its rows and sheets."""
-    tables = _with_money(grant_tables.read(source, context, mapper))
+    tables = _keep_tables_with_amounts(grant_tables.read_grant_tables(source, context, mapper))
     if not tables and not (mapper.cells and source.form is SourceFormat.WORKBOOK):
-        tables = [list(grant_texts.read(source, mapper))]
-    same: dict[tuple[str, str, bool], list[Facts]] = {}
+        tables = [list(grant_texts.read_grant_texts(source, mapper))]
+    facts_by_key: dict[tuple[str, str, bool], list[GrantFacts]] = {}
     for table in tables:
-        earlier = {name: _add_by_year(rows) for name, rows in same.items()}
+        earlier = {name: _sum_by_year(rows) for name, rows in facts_by_key.items()}
         for facts in table:
             mapper.use_cells(facts.cells)
-            name = key(facts.name), key(facts.owner), bool(facts.omitted)
+            name = comparison_key(facts.name), comparison_key(facts.owner), bool(facts.omitted)
             _drop_repeated(facts, earlier.get(name, {}))
-            same.setdefault(name, []).append(facts)
-    return _without_common_gaps([_row(rows) for rows in same.values()])
+            facts_by_key.setdefault(name, []).append(facts)
+    return _drop_shared_doubts([_merge_into_row(rows) for rows in facts_by_key.values()])
 
 
-def _add_by_year(rows: Iterable[Facts]) -> Counter[int | None]:
+def _sum_by_year(rows: Iterable[GrantFacts]) -> Counter[int | None]:
     totals: Counter[int | None] = Counter()
     for year, ore in (amount for facts in rows for amount in facts.amounts):
         totals[year] += ore if isinstance(ore, int) else 0
     return totals
 
 
-def _drop_repeated(facts: Facts, earlier: Mapping[int | None, int]) -> None:
+def _drop_repeated(facts: GrantFacts, earlier: Mapping[int | None, int]) -> None:
     """Drop years that an earlier table already gave; rows within one table add up."""
-    for year, ore in _add_by_year([facts]).items():
+    for year, ore in _sum_by_year([facts]).items():
         if earlier.get(year, ore) != ore:
             facts.doubt = (
                 f"{facts.where} anger ett annat belopp, {format_kronor(ore)}, som inte läses in."
@@ -95,7 +103,7 @@ def _drop_repeated(facts: Facts, earlier: Mapping[int | None, int]) -> None:
     facts.amounts = [amount for amount in facts.amounts if amount[0] not in earlier]
 
 
-def _without_common_gaps(rows: list[ImportRow]) -> list[ImportRow]:
+def _drop_shared_doubts(rows: list[ImportRow]) -> list[ImportRow]:
     """Drop the doubts about a field that the file gives for no initiative."""
     absent = {name for name in _OPTIONAL if not any(row[name] for row in rows)}
     return [
@@ -104,55 +112,61 @@ def _without_common_gaps(rows: list[ImportRow]) -> list[ImportRow]:
     ]
 
 
-def _with_money(tables: Sequence[list[Facts]]) -> list[list[Facts]]:
+def _keep_tables_with_amounts(tables: Sequence[list[GrantFacts]]) -> list[list[GrantFacts]]:
     """Return the tables that have amounts, and what other sheets say of the same initiatives."""
-    paid = {key(row.name) for one in tables for row in one if row.amounts}
-    owners = {(key(row.name), row.owner) for one in tables for row in one if row.owner}
-    for row in (row for one in tables for row in one if not row.owner):
-        said = [owner for name, owner in owners if name == key(row.name)]
-        row.owner = said[0] if len(said) == 1 else ""
-    kept = (
-        one if any(row.amounts for row in one) else [r for r in one if key(r.name) in paid]
-        for one in tables
+    funded_names = {comparison_key(row.name) for table in tables for row in table if row.amounts}
+    owners = {
+        (comparison_key(row.name), row.owner) for table in tables for row in table if row.owner
+    }
+    for row in (row for table in tables for row in table if not row.owner):
+        candidate_owners = [owner for name, owner in owners if name == comparison_key(row.name)]
+        row.owner = candidate_owners[0] if len(candidate_owners) == 1 else ""
+    relevant_tables = (
+        table
+        if any(row.amounts for row in table)
+        else [facts for facts in table if comparison_key(facts.name) in funded_names]
+        for table in tables
     )
-    return list(filter(None, kept))
+    return list(filter(None, relevant_tables))
 
 
-def _row(rows: Sequence[Facts]) -> ImportRow:
+def _merge_into_row(rows: Sequence[GrantFacts]) -> ImportRow:
     facts = rows[0]
-    decisions = {(one.decided_on, one.paragraph) for one in rows if one.decided_on or one.paragraph}
-    for more in rows[1:]:
-        for name in _FILLED:
-            setattr(facts, name, getattr(facts, name) or getattr(more, name))
-        facts.amounts += more.amounts
-    facts.starts_on = min(_days(one.starts_on for one in rows), default=facts.starts_on)
-    facts.ends_on = max(_days(one.ends_on for one in rows), default=facts.ends_on)
-    values = {one.name: getattr(facts, one.name) for one in INITIATIVE.fields}
-    doubts = dict(_doubts(facts))
+    decisions = {
+        (entry.decided_on, entry.paragraph) for entry in rows if entry.decided_on or entry.paragraph
+    }
+    for later_facts in rows[1:]:
+        for name in _MERGED_FIELDS:
+            setattr(facts, name, getattr(facts, name) or getattr(later_facts, name))
+        facts.amounts += later_facts.amounts
+    facts.starts_on = min(_filter_dates(entry.starts_on for entry in rows), default=facts.starts_on)
+    facts.ends_on = max(_filter_dates(entry.ends_on for entry in rows), default=facts.ends_on)
+    values = {field.name: getattr(facts, field.name) for field in INITIATIVE.fields}
+    doubts = dict(_list_doubts(facts))
     if len(decisions) > 1:
         doubts["decided_on"] = "Insatsen har flera beslut. Beloppen räknas till det första."
     return ImportRow(
         INITIATIVE.name,
-        values | {"direction": _direction(facts.direction)},
-        read="\n".join(one.read for one in rows),
+        values | {"direction": _parse_direction(facts.direction)},
+        read="\n".join(entry.read for entry in rows),
         where=facts.where,
         doubts=doubts,
-        children=tuple(_amounts(facts)),
+        children=tuple(_build_amount_rows(facts)),
         left_out=bool(facts.omitted),
     )
 
 
-def _days(found: Iterable[date | str]) -> list[date]:
-    return [one for one in found if isinstance(one, date)]
+def _filter_dates(candidates: Iterable[date | str]) -> list[date]:
+    return [candidate for candidate in candidates if isinstance(candidate, date)]
 
 
-def _direction(text: str) -> str:
+def _parse_direction(text: str) -> str:
     if re.search("struktur", text, re.IGNORECASE):
         return InitiativeDirection.STRUCTURAL.value
     return InitiativeDirection.INDIVIDUAL.value if re.search("individ", text, re.IGNORECASE) else ""
 
 
-def _doubts(facts: Facts) -> Iterator[tuple[str, str]]:
+def _list_doubts(facts: GrantFacts) -> Iterator[tuple[str, str]]:
     if facts.omitted:
         yield "", f"{facts.omitted} Den tas bara med om du väljer det."
         return
@@ -168,15 +182,18 @@ def _doubts(facts: Facts) -> Iterator[tuple[str, str]]:
         yield "paragraph", "Varken paragraf eller delegation står i underlaget."
 
 
-def _amounts(facts: Facts) -> Iterator[ImportRow]:
+def _build_amount_rows(facts: GrantFacts) -> Iterator[ImportRow]:
     """Yield a row per amount; a multi-year amount is never split by guessing."""
     years = facts.years
     amounts: list[Amount] = facts.amounts or [(None, "")]
     for year, ore in amounts:
         if year is None and len(years) > 1:
-            whole = format_kronor(ore) if isinstance(ore, int) else ore or "beloppet"
-            doubts = {"ore": f"Fördela {whole} på åren."}
-            yield from (ImportRow(AMOUNT.name, {"year": one}, doubts=doubts) for one in years)
+            total_text = format_kronor(ore) if isinstance(ore, int) else ore or "beloppet"
+            doubts = {"ore": f"Fördela {total_text} på åren."}
+            yield from (
+                ImportRow(AMOUNT.name, {"year": period_year}, doubts=doubts)
+                for period_year in years
+            )
             continue
         doubts = {}
         if isinstance(ore, int) and ore < grant_facts.SMALLEST_GRANT:
@@ -185,7 +202,7 @@ def _amounts(facts: Facts) -> Iterator[ImportRow]:
             doubts["ore"] = (
                 "Beloppet står med minustecken. Ta bort det om det bara betyder kostnad."
             )
-        if year and [one for one, _ in amounts].count(year) > 1:
+        if year and [amount_year for amount_year, _ in amounts].count(year) > 1:
             doubts["ore"] = "Året har flera belopp, som läggs ihop."
         if year and years and year not in years:
             doubts["year"] = "Året ligger utanför insatsens period."
@@ -194,55 +211,57 @@ def _amounts(facts: Facts) -> Iterator[ImportRow]:
         )
 
 
-def _by_year(row: ImportRow) -> dict[int, int]:
-    found: dict[int, int] = {}
-    for one in row.of(AMOUNT.name):
-        if one["year"] is not None and one["ore"]:
-            found[one["year"]] = found.get(one["year"], 0) + one["ore"]
-    return {year: ore for year, ore in sorted(found.items()) if ore}
+def _sum_row_by_year(row: ImportRow) -> dict[int, int]:
+    ore_by_year: dict[int, int] = {}
+    for amount_row in row.list_children(AMOUNT.name):
+        if amount_row["year"] is not None and amount_row["ore"]:
+            ore_by_year[amount_row["year"]] = (
+                ore_by_year.get(amount_row["year"], 0) + amount_row["ore"]
+            )
+    return {year: ore for year, ore in sorted(ore_by_year.items()) if ore}
 
 
 def total_by_year(rows: Sequence[ImportRow]) -> dict[int, int]:
     """Return the öre that the rows grant for each year."""
     totals: Counter[int] = Counter()
-    for row in taken(rows, INITIATIVE.name):
-        totals.update(_by_year(row))
+    for row in list_included_rows(rows, INITIATIVE.name):
+        totals.update(_sum_row_by_year(row))
     return dict(sorted(totals.items()))
 
 
 def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
     """Return the initiatives as JSON, with whole kronor as integers."""
-    found = taken(rows, INITIATIVE.name)
-    named = ("name", "owner", "decided_on", "paragraph", "case", "starts_on", "ends_on")
-    listed = [
-        {name: plain(row[name]) or None for name in named}
+    initiative_rows = list_included_rows(rows, INITIATIVE.name)
+    field_names = ("name", "owner", "decided_on", "paragraph", "case", "starts_on", "ends_on")
+    initiatives = [
+        {name: to_json_value(row[name]) or None for name in field_names}
         | {
             "kronor_by_year": {
-                str(y): grant_facts.to_kronor(ore) for y, ore in _by_year(row).items()
+                str(year): grant_facts.to_kronor(ore) for year, ore in _sum_row_by_year(row).items()
             }
         }
-        for row in found
+        for row in initiative_rows
     ]
     notes = [
         f"{row['name']} beviljades på delegation: ingen paragraf."
-        for row in found
+        for row in initiative_rows
         if row["delegated"] and row["paragraph"] is None
     ]
-    return {"initiatives": listed} | ({"note": " ".join(notes)} if notes else {})
+    return {"initiatives": initiatives} | ({"note": " ".join(notes)} if notes else {})
 
 
-def grant_of(row: ImportRow, today: date) -> EarlierGrant:
+def build_grant(row: ImportRow, today: date) -> EarlierGrant:
     """Convert a reviewed row to a grant; raise DomainError if it is invalid."""
-    ore = _by_year(row)
-    if not ore:
+    ore_by_year = _sum_row_by_year(row)
+    if not ore_by_year:
         raise DomainError("moving_in.no_amount", name=row["name"])
-    for year, amount in ore.items():
+    for year, amount in ore_by_year.items():
         if year not in _YEARS:
             raise DomainError("moving_in.amount_year", name=row["name"], year=year)
         if amount < 0:
             raise DomainError("moving_in.amount_below_zero", year=year)
-    starts_on = row["starts_on"] or date(min(ore), 1, 1)
-    ends_on = row["ends_on"] or date(max(ore), 12, 31)
+    starts_on = row["starts_on"] or date(min(ore_by_year), 1, 1)
+    ends_on = row["ends_on"] or date(max(ore_by_year), 12, 31)
     if ends_on < starts_on:
         raise DomainError("moving_in.ends_before_start", field="ends_on")
     if row["decided_on"] and row["decided_on"] > today:
@@ -250,7 +269,7 @@ def grant_of(row: ImportRow, today: date) -> EarlierGrant:
     return EarlierGrant(
         name=row["name"],
         owner=row["owner"],
-        ore=ore,
+        ore=ore_by_year,
         starts_on=starts_on,
         ends_on=ends_on,
         direction=InitiativeDirection(row["direction"] or InitiativeDirection.INDIVIDUAL),

@@ -6,8 +6,8 @@ from collections.abc import Container, Mapping
 from dataclasses import dataclass, field, replace
 
 from app.kernel.text.cleaning import clean_line
-from app.site.imports.domain.heads import Head, Synonyms, find_head, is_known_name
-from app.site.imports.domain.source import SourceCell, SourceLine, SourceTable, key
+from app.site.imports.domain.headers import Synonyms, TableHeader, find_header, is_known_column_name
+from app.site.imports.domain.source import SourceCell, SourceLine, SourceTable, comparison_key
 from app.site.imports.domain.unread import Usage
 
 NOT_READ = "none"
@@ -34,14 +34,21 @@ class Choice:
     def find_option(self, answer: str) -> str:
         """Return the code of the option that has this code or label, or ""."""
         options = self.options.items()
-        return next((code for code, label in options if key(answer) in {key(code), key(label)}), "")
+        return next(
+            (
+                code
+                for code, label in options
+                if comparison_key(answer) in {comparison_key(code), comparison_key(label)}
+            ),
+            "",
+        )
 
 
 class Mapper(Usage):
     """Applies a person's answers to a reader's suggestions, and keeps both for the page.
 
-    An answer is keyed by its choice's id or, from the command, by ``key`` of the choice's text.
-    It is the code or the label of an option.
+    An answer is keyed by its choice's id or, from the command, by ``comparison_key`` of the
+    choice's text. It is the code or the label of an option.
     """
 
     def __init__(self, answers: Mapping[str, str] | None = None) -> None:
@@ -49,7 +56,7 @@ class Mapper(Usage):
         self.answers = answers or {}
         self._choices: dict[str, Choice] = {}
         self._columns: dict[str, list[SourceCell]] = {}  # by the choice's id
-        self._tables: dict[str, list[Head]] = {}
+        self._tables: dict[str, list[TableHeader]] = {}
 
     def ask(
         self,
@@ -61,7 +68,7 @@ class Mapper(Usage):
         required: bool = False,
     ) -> str:
         """Register a status as a choice and return its meaning, or "" if there is none yet."""
-        choice_id = _make_id(topic, key(text))
+        choice_id = _make_id(topic, comparison_key(text))
         if choice_id not in self._choices:
             choice = Choice(
                 choice_id, topic, clean_line(text), dict(options), "", required=required
@@ -72,29 +79,32 @@ class Mapper(Usage):
 
     def _get_answer(self, choice: Choice) -> str:
         return choice.find_option(
-            self.answers.get(choice.id) or self.answers.get(key(choice.text), "")
+            self.answers.get(choice.id) or self.answers.get(comparison_key(choice.text), "")
         )
 
     def map_columns(
         self,
         table: SourceTable,
-        head: Head | None,
-        called: Synonyms,
+        head: TableHeader | None,
+        column_synonyms: Synonyms,
         *,
         names: Mapping[int, str] | None = None,
         years: Mapping[str, str] | None = None,
         guesses: Container[int] = (),
-    ) -> Head | None:
+    ) -> TableHeader | None:
         """Return the detected header with the user's column choices applied.
 
         A table in which the reader found no head is offered too, and gets one if it is answered.
         ``names`` replaces the names in the head's row, ``years`` adds options, and the
         columns in ``guesses`` are marked until they are answered.
         """
-        offered = head or _guess_head(table, called)
+        offered = head or _guess_header(table, column_synonyms)
         if offered is None:
             return None
-        options = {meaning: words[0][0].upper() + words[0][1:] for meaning, words in called.items()}
+        options = {
+            meaning: words[0][0].upper() + words[0][1:]
+            for meaning, words in column_synonyms.items()
+        }
         choices = self._list_choices(
             offered, {NOT_READ: "Läses inte in", **(years or {}), **options}, names or {}
         )
@@ -106,14 +116,17 @@ class Mapper(Usage):
         }
         meanings |= {n: str(year) for n, year in offered.years.items()} | answers
         columns = {
-            meaning: n for n, meaning in sorted(meanings.items(), reverse=True) if meaning in called
+            meaning: n
+            for n, meaning in sorted(meanings.items(), reverse=True)
+            if meaning in column_synonyms
         }
         for n, choice in choices.items():
             meaning = meanings.get(n, NOT_READ)
             choice.meaning = meaning if columns.get(meaning, n) == n else NOT_READ
             name = offered.line.at(n).text
-            is_inexact = choice.meaning in called.keys() - _SELF_EVIDENT and not is_known_name(
-                name, called
+            is_inexact = (
+                choice.meaning in column_synonyms.keys() - _SELF_EVIDENT
+                and not is_known_column_name(name, column_synonyms)
             )
             if n not in answers and (is_inexact or n in guesses):
                 choice.doubt = f"Kolumnen ”{choice.text}” läses som {choice.options[meaning]}."
@@ -122,10 +135,10 @@ class Mapper(Usage):
         if len(meanings) > 1:
             others = {line.number for line in (*offered.above, *offered.below)}
             self.use_cells(
-                c for line in table.lines if line.number not in others for c in line.cells
+                cell for line in table.lines if line.number not in others for cell in line.cells
             )
         unread = {n for n, answer in answers.items() if answer == NOT_READ}
-        below = (_blank(line, unread) for line in offered.below)
+        below = (_blank_columns(line, unread) for line in offered.below)
         return replace(
             offered,
             columns=columns,
@@ -134,7 +147,7 @@ class Mapper(Usage):
         )
 
     def _list_choices(
-        self, head: Head, options: Mapping[str, str], names: Mapping[int, str]
+        self, head: TableHeader, options: Mapping[str, str], names: Mapping[int, str]
     ) -> dict[int, Choice]:
         """Return a choice for each filled column; sheets with the same head share theirs."""
         table_id = _make_id(*head.line.filled, *names.values())
@@ -152,7 +165,7 @@ class Mapper(Usage):
                 self.column_names |= {cell.origin: name for cell in cells}
         return choices
 
-    def use_line(self, head: Head, line: SourceLine, without: Container[str] = ()) -> None:
+    def use_line(self, head: TableHeader, line: SourceLine, without: Container[str] = ()) -> None:
         """Mark a row's mapped columns as read, except those in ``without``."""
         columns = [n for meaning, n in head.columns.items() if meaning not in without]
         self.use_cells(map(line.at, [*columns, *head.years]))
@@ -168,13 +181,13 @@ class Mapper(Usage):
                 choice.topic = ", ".join(dict.fromkeys(head.table.name for head in heads))
                 texts = dict.fromkeys(clean_line(cell.text)[:_SAMPLE_LENGTH] for cell in cells[:50])
                 choice.samples = list(texts)[:_SAMPLES]
-                if choice.meaning == NOT_READ and any(c.origin in self.cells for c in cells):
+                if choice.meaning == NOT_READ and any(cell.origin in self.cells for cell in cells):
                     choice.meaning = BY_CONTENT
                     choice.options = {BY_CONTENT: "Läses efter innehållet", **choice.options}
             choices.append(choice)
         return choices
 
-    def _is_read_as_text(self, head: Head) -> bool:
+    def _is_read_as_text(self, head: TableHeader) -> bool:
         lines = head.below
         return not any(map(self.is_used, lines)) and any(self.has_text(n.text) for n in lines)
 
@@ -183,24 +196,26 @@ def _make_id(*parts: str) -> str:
     return f"val-{zlib.crc32(repr(parts).encode()):08x}"
 
 
-def _blank(line: SourceLine, columns: set[int]) -> SourceLine:
+def _blank_columns(line: SourceLine, columns: set[int]) -> SourceLine:
     cells = (SourceCell() if n in columns else cell for n, cell in enumerate(line.cells))
     return replace(line, cells=tuple(cells)) if columns else line
 
 
-def _guess_head(table: SourceTable, called: Synonyms) -> Head | None:
+def _guess_header(table: SourceTable, column_synonyms: Synonyms) -> TableHeader | None:
     """Guess that the first of the widest rows is the header, unless it looks like data."""
     widest = max(table.lines, key=lambda line: len(line.filled), default=None)
     if widest is None or not widest.filled[1:]:
         return None
-    head = find_head(table, called, at_least=1)
+    head = find_header(table, column_synonyms, min_columns=1)
     if head and head.line.filled[1:] and not _holds_data(head.line):
         return head
     start = next(
         n for n, line in enumerate(table.lines) if len(line.filled) > len(widest.filled) / 2
     )
     line = SourceLine(0, ()) if _holds_data(table.lines[start]) else table.lines[start]
-    return Head(table, line, {}, table.lines[:start], table.lines[start + bool(line.cells) :])
+    return TableHeader(
+        table, line, {}, table.lines[:start], table.lines[start + bool(line.cells) :]
+    )
 
 
 def _holds_data(line: SourceLine) -> bool:

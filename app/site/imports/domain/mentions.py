@@ -11,10 +11,10 @@ from app.kernel.core.actor import Role
 from app.kernel.text.cleaning import fold_for_search
 from app.kernel.text.sensitive import MASKED
 from app.site.imports.domain.rows import Context
-from app.site.imports.domain.source import key
+from app.site.imports.domain.source import comparison_key
 
 
-class About(StrEnum):
+class MentionKind(StrEnum):
     """The kind of a mention; most are named after the field that they fill."""
 
     NAME = "name"
@@ -35,7 +35,7 @@ class Mention(NamedTuple):
 
     start: int
     end: int
-    about: About
+    about: MentionKind
     value: str
 
 
@@ -58,8 +58,8 @@ _CHAIR_ELSEWHERE = (
     rf"(?i)\b(?:f\.? ?d\.?|tidigare|för|(?:kommun|region)\w+s|\w+nämndens) (?:vice )?{_CHAIR}"
     rf"|(?:vice )?{_CHAIR} i (?:kommun|region|\w*nämnd|\w*fullmäktige)\w*"
 )
-_LETTERS = {"o": Role.REGULAR, "ord": Role.REGULAR, "l": Role.REGULAR, "e": Role.SUBSTITUTE}
-_STATE = {
+_ROLES_BY_LETTER = {"o": Role.REGULAR, "ord": Role.REGULAR, "l": Role.REGULAR, "e": Role.SUBSTITUTE}
+_STATE_AGENCY_PATTERNS = {
     "Arbetsförmedlingen": r"(?i:arbetsförmedlingens?)|A[Ff]",
     "Försäkringskassan": r"(?i:försäkringskassans?)|F[Kk]",
 }
@@ -89,123 +89,158 @@ _NO_NAME = (
     r"|från|kopia|hej|hälsningar|mvh|mandat\w*|adress\w*|kontakt\w*|förtroendevalda|uppdaterad"
     r"|personlig|övriga|för|som|vald|utsedd|kommunalråd|regionråd|\w+chef|personnummer)\b"
 )
-_GONE = "\0"  # stands for what has been recognised
+_MASK_CHAR = "\0"  # stands for what has been recognised
 
 
-def mentions(line: str, context: Context) -> list[Mention]:
+def find_mentions(line: str, context: Context) -> list[Mention]:
     """Find the names, roles, members, contact details and dates in a line, in order."""
     text = fold_for_search(line)
-    found: list[Mention] = []
-    for about, pattern, meaning in _patterns(context):
-        for one in re.finditer(pattern, text):
-            start, end = one.span("it") if "it" in one.re.groupindex else one.span()
-            found.append(Mention(start, end, about, meaning or text[start:end]))
-            text = f"{text[:start]}{_GONE * (end - start)}{text[end:]}"
-    return sorted(one for one in (*found, *_names(text)) if one.about is not About.NOTHING)
+    recognised: list[Mention] = []
+    for kind, pattern, meaning in _list_patterns(context):
+        for match in re.finditer(pattern, text):
+            start, end = match.span("it") if "it" in match.re.groupindex else match.span()
+            recognised.append(Mention(start, end, kind, meaning or text[start:end]))
+            text = f"{text[:start]}{_MASK_CHAR * (end - start)}{text[end:]}"
+    return sorted(
+        mention
+        for mention in (*recognised, *_find_names(text))
+        if mention.about is not MentionKind.NOTHING
+    )
 
 
-def _patterns(context: Context) -> Iterator[tuple[About, str, str]]:
+def _list_patterns(context: Context) -> Iterator[tuple[MentionKind, str, str]]:
     """Yield (kind, pattern, value) by priority; matched text is hidden from later ones."""
-    yield About.EMAIL, r"[^\s,;:<>()\[\]\"]+@[^\s,;<>()\[\]\"]*\w", ""
-    yield About.NOTHING, _DAY_OF_THE_LIST, ""
-    yield About.TO, _LAST_DAY, ""
-    yield About.FROM, rf"(?i)(?<![\d-])(?:{_DAY})(?!\d)", ""
-    yield About.YEARS, r"\b20\d\d ?- ?(?:20)?\d\d\b(?!-)", ""
-    yield About.TELEPHONE, r"(?<![\w-])(?:(?:\+|\(?0)\d(?:[ ()/-]{0,3}\d){6,12}|7\d{8})(?!\d)", ""
-    yield About.NOTHING, _REPLACED, ""
+    yield MentionKind.EMAIL, r"[^\s,;:<>()\[\]\"]+@[^\s,;<>()\[\]\"]*\w", ""
+    yield MentionKind.NOTHING, _DAY_OF_THE_LIST, ""
+    yield MentionKind.TO, _LAST_DAY, ""
+    yield MentionKind.FROM, rf"(?i)(?<![\d-])(?:{_DAY})(?!\d)", ""
+    yield MentionKind.YEARS, r"\b20\d\d ?- ?(?:20)?\d\d\b(?!-)", ""
+    yield (
+        MentionKind.TELEPHONE,
+        r"(?<![\w-])(?:(?:\+|\(?0)\d(?:[ ()/-]{0,3}\d){6,12}|7\d{8})(?!\d)",
+        "",
+    )
+    yield MentionKind.NOTHING, _REPLACED, ""
     for name in sorted(context.members, key=len, reverse=True):
-        yield About.MEMBER, rf"(?i)\b{re.escape(fold_for_search(name))}\b", name
-    for name, pattern in _STATE.items():
-        yield About.MEMBER, rf"\b(?:{pattern})\b", name
+        yield MentionKind.MEMBER, rf"(?i)\b{re.escape(fold_for_search(name))}\b", name
+    for name, pattern in _STATE_AGENCY_PATTERNS.items():
+        yield MentionKind.MEMBER, rf"\b(?:{pattern})\b", name
     for number, word in enumerate(_ORDINALS, start=1):
-        yield About.ORDER, rf"(?i)\b{word}(?= ers)", str(number)
-    yield About.ORDER, r"(?i)\b(?P<it>\d\d?)(?::?[ae]|\.)? ?(?=ers|suppl)", ""
-    yield About.NOTHING, _CHAIR_ELSEWHERE, ""
+        yield MentionKind.ORDER, rf"(?i)\b{word}(?= ers)", str(number)
+    yield MentionKind.ORDER, r"(?i)\b(?P<it>\d\d?)(?::?[ae]|\.)? ?(?=ers|suppl)", ""
+    yield MentionKind.NOTHING, _CHAIR_ELSEWHERE, ""
     for role, pattern in _ROLES:
-        yield About.ROLE, rf"(?i)(?<![\w-])(?:{pattern})(?![^\W\d])", role
-    yield About.MEMBER, rf"\b(?:{_PUBLIC})\b", ""
-    yield About.NAME, r"(?i)\b(?:vakan[st]\w*|(?:ej|inte) (?:utsedd|tillsatt|vald))\b", VACANT
+        yield MentionKind.ROLE, rf"(?i)(?<![\w-])(?:{pattern})(?![^\W\d])", role
+    yield MentionKind.MEMBER, rf"\b(?:{_PUBLIC})\b", ""
+    yield MentionKind.NAME, r"(?i)\b(?:vakan[st]\w*|(?:ej|inte) (?:utsedd|tillsatt|vald))\b", VACANT
     for name in context.bodies:
-        yield About.BODY, rf"(?i)\b{re.escape(fold_for_search(name))}\b", name
-    yield About.BODY, rf"(?i)\b(?:{_BODIES})\b", ""
-    yield About.NOTHING, _NO_NAME, ""
-    yield About.ORDER, r"(?:^|[\0(\t]|\b(?:nr|ordning|plats):?)[ .]*(?P<it>\d\d?)(?![\d/-]|:\d)", ""
+        yield MentionKind.BODY, rf"(?i)\b{re.escape(fold_for_search(name))}\b", name
+    yield MentionKind.BODY, rf"(?i)\b(?:{_BODIES})\b", ""
+    yield MentionKind.NOTHING, _NO_NAME, ""
+    yield (
+        MentionKind.ORDER,
+        r"(?:^|[\0(\t]|\b(?:nr|ordning|plats):?)[ .]*(?P<it>\d\d?)(?![\d/-]|:\d)",
+        "",
+    )
     for name in context.members:
-        in_short = rf"(?:^|[\t,(] ?)(?P<it>(?i:{re.escape(_stem(name))})s?)(?=$|[\t,):])"
-        yield About.MEMBER, in_short, name
+        short_name_pattern = (
+            rf"(?:^|[\t,(] ?)(?P<it>(?i:{re.escape(_strip_member_type(name))})s?)(?=$|[\t,):])"
+        )
+        yield MentionKind.MEMBER, short_name_pattern, name
 
 
-def _names(text: str) -> Iterator[Mention]:
+def _find_names(text: str) -> Iterator[Mention]:
     """Yield names of two words at least; "Haddad Lind, Mirjam" and two cells are one name."""
-    found = list(_NAME.finditer(text))
-    while found:
-        one = found.pop(0)
-        between = text[one.end() : found[0].start()].strip(" ") if found else ""
-        between = between.replace('"', "")
-        if between in {",", "\t", ";"} and (_is_one_word(one[0]) or _is_one_word(found[0][0])):
-            two = found.pop(0)
-            name = f"{one[0]}, {two[0]}" if between == "," else f"{one[0]} {two[0]}"
-            yield Mention(one.start(), two.end(), About.NAME, name)
-        elif not _is_one_word(one[0]):
-            yield Mention(*one.span(), About.NAME, one[0])
+    matches = list(_NAME.finditer(text))
+    while matches:
+        first_match = matches.pop(0)
+        separator = text[first_match.end() : matches[0].start()].strip(" ") if matches else ""
+        separator = separator.replace('"', "")
+        if separator in {",", "\t", ";"} and (
+            _is_one_word(first_match[0]) or _is_one_word(matches[0][0])
+        ):
+            second_match = matches.pop(0)
+            name = (
+                f"{first_match[0]}, {second_match[0]}"
+                if separator == ","
+                else f"{first_match[0]} {second_match[0]}"
+            )
+            yield Mention(first_match.start(), second_match.end(), MentionKind.NAME, name)
+        elif not _is_one_word(first_match[0]):
+            yield Mention(*first_match.span(), MentionKind.NAME, first_match[0])
 
 
 def _is_one_word(name: str) -> bool:
     return len([word for word in name.split() if word not in _PARTICLES]) == 1
 
 
-def role_letter(text: str) -> str:
+def parse_role_letter(text: str) -> str:
     """Return the role for a single-letter code such as O or E, else ""."""
-    return _LETTERS.get(key(re.sub(r"\d", "", text)), "")
+    return _ROLES_BY_LETTER.get(comparison_key(re.sub(r"\d", "", text)), "")
 
 
-def name_parts(name: str, email: str = "") -> tuple[str, str, bool]:
+def split_name(name: str, email: str = "") -> tuple[str, str, bool]:
     """Split a name into given name, family name, and whether the split is certain."""
-    words = [_cased(word) for word in name.split()]
-    family, comma, given = " ".join(words).partition(",")
-    first, _, last = (_ascii(part) for part in email.partition("@")[0].partition("."))
+    words = [_fix_case(word) for word in name.split()]
+    family_name, comma, given_name = " ".join(words).partition(",")
+    first, _, last = (_to_ascii_letters(part) for part in email.partition("@")[0].partition("."))
     if comma:
-        turned = first == _ascii(family) and last == _ascii(given)  # two cells of a CSV file
-        return (family, given.strip(), True) if turned else (given.strip(), family.strip(), True)
-    for at in range(1, len(words)) if first and last else ():
-        before, after = " ".join(words[:at]), " ".join(words[at:])
-        if _ascii(before) == first:
+        is_swapped = first == _to_ascii_letters(family_name) and last == _to_ascii_letters(
+            given_name
+        )  # two cells of a CSV file
+        return (
+            (family_name, given_name.strip(), True)
+            if is_swapped
+            else (given_name.strip(), family_name.strip(), True)
+        )
+    for split_index in range(1, len(words)) if first and last else ():
+        before, after = " ".join(words[:split_index]), " ".join(words[split_index:])
+        if _to_ascii_letters(before) == first:
             return before, after, True
-        if _ascii(after) == first and last.startswith(_ascii(before)):  # as Outlook has them
+        if _to_ascii_letters(after) == first and last.startswith(
+            _to_ascii_letters(before)
+        ):  # as Outlook has them
             return after, before, True
-    at = next((n for n, word in enumerate(words) if n and word in _PARTICLES), 0)
-    sure = bool(at) or len(words) <= len(("given", "family"))
-    at = at or min(1, len(words) - 1)
-    return " ".join(words[:at]), " ".join(words[at:]), sure
+    split_index = next((n for n, word in enumerate(words) if n and word in _PARTICLES), 0)
+    is_certain = bool(split_index) or len(words) <= len(("given", "family"))
+    split_index = split_index or min(1, len(words) - 1)
+    return " ".join(words[:split_index]), " ".join(words[split_index:]), is_certain
 
 
-def _cased(word: str) -> str:
+def _fix_case(word: str) -> str:
     if word.lower() in _PARTICLES and word.isupper():
         return word.lower()
     return word.title() if word.isupper() else word
 
 
-def _ascii(text: str) -> str:
+def _to_ascii_letters(text: str) -> str:
     return re.sub("[^a-z]", "", unicodedata.normalize("NFKD", text.lower()))
 
 
-def _stem(member: str) -> str:
+def _strip_member_type(member: str) -> str:
     return re.sub(r"(?i)^region |s? (?:kommun|stad)$|s$", "", member.strip())
 
 
-def member_named(text: str, context: Context) -> str:
+def resolve_member_name(text: str, context: Context) -> str:
     """Resolve a text to the association's name for a member: "TALLVIK" is Tallviks kommun."""
-    text = next((name for name, short in _STATE.items() if re.fullmatch(short, text)), text)
-    same = [name for name in context.members if key(name) == key(text)]
-    region = "region" in text.lower()
-    like = [
+    text = next(
+        (name for name, short in _STATE_AGENCY_PATTERNS.items() if re.fullmatch(short, text)), text
+    )
+    exact_matches = [
+        name for name in context.members if comparison_key(name) == comparison_key(text)
+    ]
+    is_region = "region" in text.lower()
+    similar_names = [
         name
         for name in context.members
-        if (key(_stem(text)) == key(_stem(name)) or key(text) in {"region", "regionen"})
-        and (region == ("region" in name.lower()) or (" " not in text and not region))
+        if (
+            comparison_key(_strip_member_type(text)) == comparison_key(_strip_member_type(name))
+            or comparison_key(text) in {"region", "regionen"}
+        )
+        and (is_region == ("region" in name.lower()) or (" " not in text and not is_region))
     ]
-    if same or len(like) == 1:
-        return (same or like)[0]
+    if exact_matches or len(similar_names) == 1:
+        return (exact_matches or similar_names)[0]
     return (
         re.sub(r" (Kommun|Stad|Län)\b", lambda m: m[0].lower(), text.title())
         if text.isupper()
@@ -213,16 +248,22 @@ def member_named(text: str, context: Context) -> str:
     )
 
 
-def body_named(text: str, context: Context) -> str:
+def resolve_body_name(text: str, context: Context) -> str:
     """Resolve a text to the association's name for a body."""
-    same = (name for name in context.bodies if key(name).startswith(key(text)))
+    matching_names = (
+        name for name in context.bodies if comparison_key(name).startswith(comparison_key(text))
+    )
     if "styrelse" in text.lower():
         return context.board
-    return next(same, text.capitalize() if text.islower() else text)
+    return next(matching_names, text.capitalize() if text.islower() else text)
 
 
-def gaps(line: str, found: Sequence[Mention]) -> list[str]:
+def list_text_between_mentions(line: str, line_mentions: Sequence[Mention]) -> list[str]:
     """Return the text before each mention, and finally the text after the last."""
     text = fold_for_search(line)
-    edges = [(0, 0), *((one.start, one.end) for one in found), (len(text), len(text))]
+    edges = [
+        (0, 0),
+        *((mention.start, mention.end) for mention in line_mentions),
+        (len(text), len(text)),
+    ]
     return [text[before[1] : after[0]] for before, after in pairwise(edges)]

@@ -16,10 +16,10 @@ from app.kernel.text.swedish import format_day
 from app.site.imports.domain import mentions as told
 from app.site.imports.domain import people_lists
 from app.site.imports.domain.mapping import Mapper
-from app.site.imports.domain.mentions import About
-from app.site.imports.domain.people_lists import OUTSIDE, ROLES, Facts, Mentioned
-from app.site.imports.domain.rows import Context, Field, Group, ImportRow, Type, taken
-from app.site.imports.domain.source import Source, key
+from app.site.imports.domain.mentions import MentionKind
+from app.site.imports.domain.people_lists import NON_BODY_ROLES, ROLES, Facts, PersonEntry
+from app.site.imports.domain.rows import Context, Field, Group, ImportRow, Type, list_included_rows
+from app.site.imports.domain.source import Source, comparison_key
 
 _PLACE = (
     Field("body", "Organ", suggests="bodies"),
@@ -61,55 +61,64 @@ SENTENCES = {
 _OPEN_ENDED = {"", "tv", "tillsvidare", "pågående"}
 
 
-def read(source: Source, context: Context, mapper: Mapper) -> Iterator[ImportRow]:
+def read_people(source: Source, context: Context, mapper: Mapper) -> Iterator[ImportRow]:
     """Yield a row for each person and each vacant seat."""
-    entries, once = people_lists.entries(source, context, mapper)
-    bare = [(one.above | one.own).keys() == {About.NAME} and not one.where for one in entries]
-    for entry, only_a_name in zip(entries, bare, strict=True):
-        row = _row(entry, once, context)
+    entries, file_defaults = people_lists.read_entries(source, context, mapper)
+    name_only_flags = [
+        (mentioned.above | mentioned.own).keys() == {MentionKind.NAME} and not mentioned.where
+        for mentioned in entries
+    ]
+    for entry, only_a_name in zip(entries, name_only_flags, strict=True):
+        row = _build_person_row(entry, file_defaults, context)
         # Two words with capitals may be anything, when the others have more to them.
-        if only_a_name and not all(bare):
+        if only_a_name and not all(name_only_flags):
             row = replace(row, doubts={"": "Det här är kanske inte en person."}, left_out=True)
         yield row
 
 
-def _row(entry: Mentioned, once: Facts, context: Context) -> ImportRow:
-    facts, doubts = once | entry.above | entry.own, dict(entry.doubts)
-    role = facts.get(About.ROLE, "")
+def _build_person_row(entry: PersonEntry, file_defaults: Facts, context: Context) -> ImportRow:
+    facts, doubts = file_defaults | entry.above | entry.own, dict(entry.doubts)
+    role = facts.get(MentionKind.ROLE, "")
     if role == told.SECOND_VICE:
         role, doubts["role"] = Role.REGULAR, "Andre vice ordförande läggs in som ledamot."
-    if not role and facts.get(About.ORDER) and About.ORDER in entry.own:
+    if not role and facts.get(MentionKind.ORDER) and MentionKind.ORDER in entry.own:
         role = Role.SUBSTITUTE
-    body = told.body_named(facts.get(About.BODY, context.board), context)
+    body = told.resolve_body_name(facts.get(MentionKind.BODY, context.board), context)
     group = body if not role and body != context.board else ""  # named, but without a role
-    body = "" if role in OUTSIDE or not role else body
+    body = "" if role in NON_BODY_ROLES or not role else body
     if group:
         facts = entry.above | entry.own  # a term that is said once is the board's
-    member = told.member_named(clean_line(fold_for_search(facts.get(About.MEMBER, ""))), context)
-    email = facts.get(About.EMAIL, "")
-    given, family, sure = told.name_parts(clean_line(facts.get(About.NAME, "")), email)
+    member = told.resolve_member_name(
+        clean_line(fold_for_search(facts.get(MentionKind.MEMBER, ""))), context
+    )
+    email = facts.get(MentionKind.EMAIL, "")
+    given_name, family_name, is_split_certain = told.split_name(
+        clean_line(facts.get(MentionKind.NAME, "")), email
+    )
     values: dict[str, Any] = {
-        "given_name": given,
-        "family_name": family,
+        "given_name": given_name,
+        "family_name": family_name,
         "email": email,
-        "telephone": facts.get(About.TELEPHONE, ""),
+        "telephone": facts.get(MentionKind.TELEPHONE, ""),
         "body": body,
         "role": role,
-        "member_organisation": "" if role in OUTSIDE else member,
-        "order_of_call": facts.get(About.ORDER) if role == Role.SUBSTITUTE else None,
-        **_term(facts, entry.own, doubts, context if body == context.board else None),
+        "member_organisation": "" if role in NON_BODY_ROLES else member,
+        "order_of_call": facts.get(MentionKind.ORDER) if role == Role.SUBSTITUTE else None,
+        **_parse_term(facts, entry.own, doubts, context if body == context.board else None),
     }
-    read = "\n".join(entry.read)
-    if facts.get(About.NAME) == told.VACANT:
-        return ImportRow(VACANT.name, values, read, entry.where)
-    if not sure:
+    source_text = "\n".join(entry.read)
+    if facts.get(MentionKind.NAME) == told.VACANT:
+        return ImportRow(VACANT.name, values, source_text, entry.where)
+    if not is_split_certain:
         doubts |= dict.fromkeys(("given_name", "family_name"), "Är namnet delat på rätt ställe?")
     if "unsure" in facts:
         doubts[""] = f"Personen står under ”{facts['unsure']}”. Ska personen ha uppdraget nu?"
     if "former" in facts:
         doubts[""] = f"”{facts['former']}”: tas bara med om du väljer det."
-    doubts = dict(_lacking(values, context)) | doubts
-    row = ImportRow(SEATS.name, values, read, entry.where, doubts, left_out="former" in facts)
+    doubts = dict(_list_missing_field_doubts(values, context)) | doubts
+    row = ImportRow(
+        SEATS.name, values, source_text, entry.where, doubts, left_out="former" in facts
+    )
     return row if role else _ask_for_role(row, group, context)
 
 
@@ -134,25 +143,34 @@ def _ask_for_role(row: ImportRow, heading: str, context: Context) -> ImportRow:
     return replace(row, values={**row.values, "body": body}, doubts=doubts)
 
 
-def _term(
-    facts: Facts, own: Facts, doubts: dict[str, str], board: Context | None
+def _parse_term(
+    facts: Facts, own_facts: Facts, doubts: dict[str, str], board: Context | None
 ) -> dict[str, Any]:
     """Return the first and last day. ``board`` is given for a seat in the board."""
-    days = {about: facts.get(about, "") for about in (About.FROM, About.TO)}
-    if years := facts.get(About.YEARS):
-        whole = {About.FROM: years[:4], About.TO: f"20{years[-2:]}"}
-        days = {a: own.get(a) or (About.YEARS not in own and days[a]) or whole[a] for a in days}
-    if board and re.fullmatch(r"(?:19|20)\d\d", days[About.FROM]):
-        days, questions = _board_term(int(days[About.FROM]), days[About.TO], board)
+    days = {kind: facts.get(kind, "") for kind in (MentionKind.FROM, MentionKind.TO)}
+    if years := facts.get(MentionKind.YEARS):
+        year_bounds = {MentionKind.FROM: years[:4], MentionKind.TO: f"20{years[-2:]}"}
+        days = {
+            a: own_facts.get(a)
+            or (MentionKind.YEARS not in own_facts and days[a])
+            or year_bounds[a]
+            for a in days
+        }
+    if board and re.fullmatch(r"(?:19|20)\d\d", days[MentionKind.FROM]):
+        days, questions = _fit_board_term(int(days[MentionKind.FROM]), days[MentionKind.TO], board)
         doubts |= questions
-    for about, day in ((About.FROM, "01-01"), (About.TO, "12-31")):
-        if re.fullmatch(r"\d{4}", days[about]):
-            days[about] += f"-{day}"
-            doubts[about] = "Bara året står i filen. Kontrollera dagen."
-    return {about: "" if key(text) in _OPEN_ENDED else text for about, text in days.items()}
+    for kind, day in ((MentionKind.FROM, "01-01"), (MentionKind.TO, "12-31")):
+        if re.fullmatch(r"\d{4}", days[kind]):
+            days[kind] += f"-{day}"
+            doubts[kind] = "Bara året står i filen. Kontrollera dagen."
+    return {
+        kind: "" if comparison_key(text) in _OPEN_ENDED else text for kind, text in days.items()
+    }
 
 
-def _board_term(year: int, end: str, context: Context) -> tuple[dict[About, str], dict[str, str]]:
+def _fit_board_term(
+    year: int, end: str, context: Context
+) -> tuple[dict[MentionKind, str], dict[str, str]]:
     """Fit bare years to the association's term of office (rule F11); return days and doubts.
 
     Before this year's term begins, only the office knows whether the board is in office already.
@@ -160,18 +178,22 @@ def _board_term(year: int, end: str, context: Context) -> tuple[dict[About, str]
     first = date.fromisoformat(f"{year}-{context.term_starts}")
     last = first.replace(year=year + context.term_years) - timedelta(days=1)
     setting = f"Enligt Inställningar börjar mandatperioden den {format_day(first, 'd MMMM')}."
-    days = {About.FROM: first.isoformat(), About.TO: end}
-    doubts = {About.FROM.value: f"Bara året står i filen. {setting} Kontrollera dagen."}
+    days = {MentionKind.FROM: first.isoformat(), MentionKind.TO: end}
+    doubts = {MentionKind.FROM.value: f"Bara året står i filen. {setting} Kontrollera dagen."}
     if end == str(last.year):
-        days[About.TO] = last.isoformat()
-        doubts[About.TO] = "Bara året står i filen. Kontrollera dagen."
+        days[MentionKind.TO] = last.isoformat()
+        doubts[MentionKind.TO] = "Bara året står i filen. Kontrollera dagen."
     if year == context.today.year and context.today < first:
-        days[About.FROM] = f"år {year}"  # no date, so it has to be answered
-        doubts[About.FROM] = f"Vilken dag börjar uppdraget? {setting} Ändra där om det är fel."
+        days[MentionKind.FROM] = f"år {year}"  # no date, so it has to be answered
+        doubts[MentionKind.FROM] = (
+            f"Vilken dag börjar uppdraget? {setting} Ändra där om det är fel."
+        )
     return days, doubts
 
 
-def _lacking(values: dict[str, Any], context: Context) -> Iterator[tuple[str, str]]:
+def _list_missing_field_doubts(
+    values: dict[str, Any], context: Context
+) -> Iterator[tuple[str, str]]:
     """Yield a warning for each field that the file lacks, with the consequence."""
     body, member = values["body"], values["member_organisation"]
     if not values["email"]:
@@ -193,13 +215,13 @@ def _lacking(values: dict[str, Any], context: Context) -> Iterator[tuple[str, st
             "Står inte i filen. Ett uppdrag i styrelsen hör till en medlem.",
         )
     if context.members and body and member and member not in context.members:
-        new = "ännu och läggs till" if party_type(member) else "i förbundet. Välj i listan"
+        new = "ännu och läggs till" if guess_party_type(member) else "i förbundet. Välj i listan"
         yield "member_organisation", f"{member} är inte medlem {new}."
     if context.bodies and body and body not in context.bodies:
         yield "body", f"{body} finns inte ännu och läggs till som organ."
 
 
-def party_type(member: str) -> PartyType | None:
+def guess_party_type(member: str) -> PartyType | None:
     """Guess a member's party type from its name."""
     words = {
         "arbetsförmedling": PartyType.STATE_AF,
@@ -210,7 +232,7 @@ def party_type(member: str) -> PartyType | None:
     return next((party for word, party in words.items() if re.search(word, member.lower())), None)
 
 
-def body_kind(body: str) -> BodyKind:
+def guess_body_kind(body: str) -> BodyKind:
     """Guess the kind of a body other than the board from its name."""
     words = {"presidi": BodyKind.PRESIDIUM, "utskott": BodyKind.COMMITTEE}
     return next(
@@ -222,12 +244,15 @@ def as_json(rows: Sequence[ImportRow]) -> dict[str, Any]:
     """Return the seats in the order of rank and call, and the vacant ones."""
     rank = [*ROLES, None]
 
-    def in_order(group: Group) -> list[dict[str, Any]]:
-        found = sorted(
-            taken(rows, group.name),
+    def list_sorted_json(group: Group) -> list[dict[str, Any]]:
+        sorted_rows = sorted(
+            list_included_rows(rows, group.name),
             key=lambda row: (rank.index(row["role"]), row["order_of_call"] or 0),
         )
         names = [field.name for field in group.fields if field.type is not Type.ANSWER]
-        return [row.as_json(*names) | {"order_of_call": row["order_of_call"] or 0} for row in found]
+        return [
+            row.as_json(*names) | {"order_of_call": row["order_of_call"] or 0}
+            for row in sorted_rows
+        ]
 
-    return {group.name: in_order(group) for group in (SEATS, VACANT)}
+    return {group.name: list_sorted_json(group) for group in (SEATS, VACANT)}

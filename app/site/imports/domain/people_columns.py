@@ -5,14 +5,19 @@ from dataclasses import replace
 from itertools import pairwise
 
 from app.kernel.core.actor import Role
-from app.site.imports.domain.grant_facts import A_PARTY
-from app.site.imports.domain.heads import Head, find_head, synonyms, upright
+from app.site.imports.domain.grant_facts import PARTY_PATTERN
+from app.site.imports.domain.headers import (
+    TableHeader,
+    build_synonyms,
+    find_header,
+    transpose_if_sideways,
+)
 from app.site.imports.domain.source import (
     SourceTable,
-    key,
+    comparison_key,
 )
 
-COLUMNS = synonyms(
+COLUMNS = build_synonyms(
     given="förnamn, tilltalsnamn, first name, fnamn",
     family="efternamn, last name, enamn",
     name="namn, för- och efternamn, fullständigt namn, name, visningsnamn, person, "
@@ -49,32 +54,44 @@ SIDES = (Role.REGULAR, Role.SUBSTITUTE)
 _NAMING = ("name", "family", *SIDES)
 
 
-def turn_upright(table: SourceTable) -> SourceTable:
+def transpose_people_table(table: SourceTable) -> SourceTable:
     """Transpose a table that has a column for each person or member."""
-    members = any(sum(map(bool, map(A_PARTY.fullmatch, line.filled))) > 1 for line in table.lines)
-    if members:
-        return upright(table, COLUMNS, at_least=2)
-    return upright(table, {name: words for name, words in COLUMNS.items() if name not in SIDES})
+    has_member_columns = any(
+        sum(map(bool, map(PARTY_PATTERN.fullmatch, line.filled))) > 1 for line in table.lines
+    )
+    if has_member_columns:
+        return transpose_if_sideways(table, COLUMNS, min_columns=2)
+    return transpose_if_sideways(
+        table, {name: words for name, words in COLUMNS.items() if name not in SIDES}
+    )
 
 
-def suggest_head(table: SourceTable) -> Head | None:
+def find_people_header(table: SourceTable) -> TableHeader | None:
     """Find the header of a table that has a column of names."""
-    head = find_head(table, COLUMNS)
+    head = find_header(table, COLUMNS)
     if head is None or not head.columns.keys() & set(_NAMING):
         return None
-    head = _side_by_side(head)
+    head = _map_paired_name_columns(head)
     # A first person who is "Ordinarie" and has a "Tel. 070…" is no head.
     return None if re.search(r"@|\d{3}[- ]\d\d|: \w+ [A-ZÅÄÖ]", head.line.text) else head
 
 
-def _side_by_side(head: Head) -> Head:
+def _map_paired_name_columns(head: TableHeader) -> TableHeader:
     """Name two columns of names after "Ordinarie" and "Ersättare" in the row above, or beside."""
     rows = [*head.above[-1:], head.line, *head.below[:1]]
     for upper, lower in pairwise(rows):
-        names = [n for n, one in enumerate(lower.cells) if key(one.text) in {"namn", "förnamn"}]
-        over = find_head(SourceTable((upper,)), COLUMNS)
-        if len(names) > 1 and over and over.columns.keys() >= {Role.REGULAR, Role.SUBSTITUTE}:
+        names = [
+            n
+            for n, cell in enumerate(lower.cells)
+            if comparison_key(cell.text) in {"namn", "förnamn"}
+        ]
+        upper_header = find_header(SourceTable((upper,)), COLUMNS)
+        if (
+            len(names) > 1
+            and upper_header
+            and upper_header.columns.keys() >= {Role.REGULAR, Role.SUBSTITUTE}
+        ):
             below = tuple(line for line in head.below if line is not lower)
             above = tuple(line for line in head.above if line is not upper)
-            return replace(head, line=lower, columns=over.columns, above=above, below=below)
+            return replace(head, line=lower, columns=upper_header.columns, above=above, below=below)
     return head

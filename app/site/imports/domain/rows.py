@@ -12,7 +12,7 @@ from typing import Any
 from app.kernel.core import money
 from app.kernel.text import parsing, sensitive
 from app.kernel.text.cleaning import clean_line, clean_text
-from app.site.imports.domain.source import key
+from app.site.imports.domain.source import comparison_key
 
 
 class Type(StrEnum):
@@ -110,30 +110,30 @@ class ImportRow:
     def __getitem__(self, name: str) -> Any:
         return self.values[name]
 
-    def of(self, group: str) -> list[ImportRow]:
+    def list_children(self, group: str) -> list[ImportRow]:
         """Return the children of one sort that are not left out."""
-        return taken(self.children, group)
+        return list_included_rows(self.children, group)
 
-    def doubted(self, doubts: Mapping[str, str]) -> ImportRow:
+    def with_doubts(self, doubts: Mapping[str, str]) -> ImportRow:
         """Return a copy with the doubts added."""
         return replace(self, doubts={**self.doubts, **doubts})
 
     def as_json(self, *names: str) -> dict[str, Any]:
         """Return the named values, or all of them, as JSON."""
-        return {name: plain(self[name]) for name in names or self.values}
+        return {name: to_json_value(self[name]) for name in names or self.values}
 
-    def family(self) -> Iterator[ImportRow]:
+    def with_children(self) -> Iterator[ImportRow]:
         """Yield the row and its children."""
         yield self
         yield from self.children
 
 
-def taken(rows: Sequence[ImportRow], group: str) -> list[ImportRow]:
+def list_included_rows(rows: Sequence[ImportRow], group: str) -> list[ImportRow]:
     """Return the rows of one group that are not left out."""
     return [row for row in rows if row.group == group and not row.left_out]
 
 
-def plain(value: Any) -> Any:
+def to_json_value(value: Any) -> Any:
     """Convert a value for JSON: 2025-02-14, 09:00, a list."""
     if isinstance(value, time):
         return f"{value:%H:%M}"
@@ -142,26 +142,31 @@ def plain(value: Any) -> Any:
     return list(value) if isinstance(value, tuple) else value
 
 
-def written(one: Field, value: Any) -> str:
+def format_field_value(row_field: Field, value: Any) -> str:
     """Format a value as the text of its form field."""
     if value is None or isinstance(value, str):
         return value or ""
-    if one.type is Type.YES:
+    if row_field.type is Type.YES:
         return "ja" if value else ""
-    if one.type is Type.MONEY:
+    if row_field.type is Type.MONEY:
         return money.format_kronor(value)
-    return "\n".join(map(clean_line, value)) if one.type is Type.LINES else str(plain(value))
+    return (
+        "\n".join(map(clean_line, value))
+        if row_field.type is Type.LINES
+        else str(to_json_value(value))
+    )
 
 
-def texts(group: Group, row: ImportRow) -> dict[str, str]:
+def format_row_fields(group: Group, row: ImportRow) -> dict[str, str]:
     """Return the form text of every field of a row, by field name."""
     return {
-        one.name: row.unread.get(one.name) or written(one, row.values.get(one.name))
-        for one in group.fields
+        row_field.name: row.unread.get(row_field.name)
+        or format_field_value(row_field, row.values.get(row_field.name))
+        for row_field in group.fields
     }
 
 
-def day_of(text: str) -> date:
+def parse_day(text: str) -> date:
     """Parse a date, including an unformatted Excel serial number."""
     if re.fullmatch(r"[3-5]\d{4}", text):
         return date(1899, 12, 30) + timedelta(days=int(text))
@@ -170,7 +175,9 @@ def day_of(text: str) -> date:
     return parsing.parse_date(text)
 
 
-_EITHER_WAY = re.compile(r"0?(1[0-2]|[1-9])/(?!0?\1/)0?(?:1[0-2]|[1-9])/\d{4}")  # 10/1/2024
+_AMBIGUOUS_DATE_PATTERN = re.compile(
+    r"0?(1[0-2]|[1-9])/(?!0?\1/)0?(?:1[0-2]|[1-9])/\d{4}"
+)  # 10/1/2024
 _CONTROL = re.compile("[\x00-\x08\x0e-\x1f\x7f\ufffe\uffff]")
 _NO = {"", "nej", "n", "no", "false", "falskt", "0"}
 _EMPTY: Mapping[Type, Any] = {
@@ -178,73 +185,79 @@ _EMPTY: Mapping[Type, Any] = {
     Type.LINES: (),
     Type.YES: False,
 }
-_READERS: Mapping[Type, Callable[[str], Any]] = {
+_PARSERS: Mapping[Type, Callable[[str], Any]] = {
     Type.TEXT: clean_line,
     Type.ANSWER: clean_line,
     Type.LONG: clean_text,
     Type.LINES: lambda text: tuple(filter(None, map(clean_line, text.split("\n")))),
-    Type.DAY: day_of,
+    Type.DAY: parse_day,
     Type.CLOCK: parsing.parse_time,
     Type.WHOLE: lambda text: parsing.parse_integer(text.strip("§ ")),
     Type.MONEY: parsing.parse_ore,
-    Type.YES: lambda text: key(text) not in _NO,
+    Type.YES: lambda text: comparison_key(text) not in _NO,
     Type.EMAIL: parsing.parse_email,
     Type.TELEPHONE: parsing.parse_phone,
 }
 
 
-def _typed(one: Field, text: str) -> Any:
-    if one.type is not Type.CHOICE:
-        return _READERS[one.type](text)
-    for value, words in one.choices.items():
-        if key(text) in {key(value), key(words)}:
+def _parse_field_value(row_field: Field, text: str) -> Any:
+    if row_field.type is not Type.CHOICE:
+        return _PARSERS[row_field.type](text)
+    for value, label in row_field.choices.items():
+        if comparison_key(text) in {comparison_key(value), comparison_key(label)}:
             return str(value)
     raise parsing.ParseError(f"Det står ”{text}”. Välj i listan vad som menas.")
 
 
-def settled(groups: Mapping[str, Group], row: ImportRow) -> ImportRow:
+def validate_row(groups: Mapping[str, Group], row: ImportRow) -> ImportRow:
     """Return the row with typed values, errors and personnummer masked (rule GDPR)."""
     group = groups[row.group]
     values, unread, faults, telephones = {}, {}, {}, []
     doubts = dict(row.doubts)
-    for one, given in zip(group.fields, texts(group, row).values(), strict=True):
-        text = clean_text(_CONTROL.sub("", clean_text(given)))
-        if one.type is Type.TELEPHONE and re.fullmatch(r"0\d{9}", text):
+    for row_field, raw_text in zip(
+        group.fields, format_row_fields(group, row).values(), strict=True
+    ):
+        text = clean_text(_CONTROL.sub("", clean_text(raw_text)))
+        if row_field.type is Type.TELEPHONE and re.fullmatch(r"0\d{9}", text):
             telephones.append(text)
         else:
             text = sensitive.mask_personal_numbers(text)
-        if one.type is Type.DAY and _EITHER_WAY.fullmatch(text):
-            doubts[one.name] = f"Det står {text}. Kontrollera vad som är dag och vad som är månad."
-        values[one.name] = _EMPTY.get(one.type)
+        if row_field.type is Type.DAY and _AMBIGUOUS_DATE_PATTERN.fullmatch(text):
+            doubts[row_field.name] = (
+                f"Det står {text}. Kontrollera vad som är dag och vad som är månad."
+            )
+        values[row_field.name] = _EMPTY.get(row_field.type)
         try:
             if text:
-                values[one.name] = _typed(one, text)
-            elif one.required:
-                faults[one.name] = f"Fyll i {one.label[0].lower()}{one.label[1:]}."
+                values[row_field.name] = _parse_field_value(row_field, text)
+            elif row_field.required:
+                faults[row_field.name] = (
+                    f"Fyll i {row_field.label[0].lower()}{row_field.label[1:]}."
+                )
         except parsing.ParseError as error:
-            unread[one.name], faults[one.name] = text, str(error)
+            unread[row_field.name], faults[row_field.name] = text, str(error)
     return replace(
         row,
         values=values,
         unread=unread,
         faults=faults,
-        read=_masked(row.read, telephones),
-        doubts=_masked_data(doubts),
-        extra=_masked_data(dict(row.extra)),
-        children=tuple(settled(groups, child) for child in row.children),
+        read=_mask_text(row.read, telephones),
+        doubts=_mask_nested(doubts),
+        extra=_mask_nested(dict(row.extra)),
+        children=tuple(validate_row(groups, child) for child in row.children),
     )
 
 
-def _masked(text: str, telephones: Sequence[str]) -> str:
+def _mask_text(text: str, telephones: Sequence[str]) -> str:
     for start, end in reversed(sensitive.personal_number_spans(text)):
         if text[start:end] not in telephones:
             text = f"{text[:start]}{sensitive.MASKED}{text[end:]}"
     return text
 
 
-def _masked_data(data: Any) -> Any:
+def _mask_nested(data: Any) -> Any:
     if isinstance(data, dict):
-        return {name: _masked_data(value) for name, value in data.items()}
+        return {name: _mask_nested(value) for name, value in data.items()}
     if isinstance(data, list | tuple):
-        return [_masked_data(value) for value in data]
+        return [_mask_nested(value) for value in data]
     return sensitive.mask_personal_numbers(data) if isinstance(data, str) else data

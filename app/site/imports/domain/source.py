@@ -145,12 +145,12 @@ class Source:
     @property
     def tables(self) -> list[SourceTable]:
         """Return every table, and last the one that separators or tabs make of the paragraphs."""
-        found = [block for block in self.blocks if isinstance(block, SourceTable)]
+        block_tables = [block for block in self.blocks if isinstance(block, SourceTable)]
         if self.separated is not None:
-            return [*found, self.separated]
-        if any("\t" in one.text for one in self.paragraphs):
-            found.append(table_of(map(_split_at_tabs, self.paragraphs)))
-        return found
+            return [*block_tables, self.separated]
+        if any("\t" in paragraph.text for paragraph in self.paragraphs):
+            block_tables.append(build_table(map(_split_at_tabs, self.paragraphs)))
+        return block_tables
 
     @property
     def text(self) -> str:
@@ -168,8 +168,10 @@ def _split_at_tabs(paragraph: SourceParagraph) -> list[SourceCell]:
     return [SourceCell(text, origin=(paragraph.origin, column)) for column, text in parts]
 
 
-_A_NUMBER_S_NAME = re.compile(r"\b(?:pers(?:on)?\.?\s?-?n(?:umme)?r|p\.?\s?-?nr|födelsedat\w+)\b")
-_AS_A_TELEPHONE = re.compile(r"0\d{9}")
+_PERSONAL_NUMBER_LABEL = re.compile(
+    r"\b(?:pers(?:on)?\.?\s?-?n(?:umme)?r|p\.?\s?-?nr|födelsedat\w+)\b"
+)
+_TELEPHONE_PATTERN = re.compile(r"0\d{9}")
 _AT = re.compile(r"(?<=\w) ?[(\[](?:at|snabel-?a)[)\]] ?(?=[\w-]+\.\w)")  # as on the web
 _NEAR = 20  # characters in which a word names the number after it
 _SLASHED = re.compile(r"^(\d\d?)/(\d\d?)/(\d{4})\b")
@@ -178,7 +180,7 @@ _WHOLE = re.compile(r"^(\d+)\.0$")  # as programs write a whole number
 _HARD_SPACES = str.maketrans("\u00a0\u2007\u202f", "   ")
 
 
-def kept(text: str) -> str:
+def sanitize_text(text: str) -> str:
     """Clean a text and mask its personnummer (rule GDPR).
 
     One mobile number in ten passes for a personnummer when it is written in one piece. Those stay
@@ -186,52 +188,57 @@ def kept(text: str) -> str:
     """
     text = _AT.sub("@", clean_text(text))
     for start, end in reversed(personal_number_spans(text)):
-        named = _A_NUMBER_S_NAME.search(text[max(0, start - _NEAR) : start].lower())
-        if named or not _AS_A_TELEPHONE.fullmatch(text, start, end):
+        label_match = _PERSONAL_NUMBER_LABEL.search(text[max(0, start - _NEAR) : start].lower())
+        if label_match or not _TELEPHONE_PATTERN.fullmatch(text, start, end):
             text = f"{text[:start]}{MASKED}{text[end:]}"
     return text
 
 
-def table_of(
+def build_table(
     rows: Iterable[Iterable[SourceCell | str]], name: str = "", *, hidden: bool = False
 ) -> SourceTable:
     """Build a table from rows, masking any personnummer column whatever its format."""
     lines: list[SourceLine] = []
-    masked: set[int] = set()
+    masked_columns: set[int] = set()
     for number, row in enumerate(rows, start=1):
         if not row:
             continue
-        cells = [_kept_cell(one, masked=column in masked) for column, one in enumerate(row)]
-        masked |= {n for n, one in enumerate(cells) if _A_NUMBER_S_NAME.match(one.text.lower())}
-        if any(one.text for one in cells):
+        cells = [
+            _sanitize_cell(raw_cell, masked=column in masked_columns)
+            for column, raw_cell in enumerate(row)
+        ]
+        masked_columns |= {
+            n for n, cell in enumerate(cells) if _PERSONAL_NUMBER_LABEL.match(cell.text.lower())
+        }
+        if any(cell.text for cell in cells):
             lines.append(SourceLine(number, tuple(cells)))
-    return SourceTable(_days_in_order(lines), kept(name), hidden)
+    return SourceTable(_normalize_us_dates(lines), sanitize_text(name), hidden)
 
 
-def _days_in_order(lines: Sequence[SourceLine]) -> tuple[SourceLine, ...]:
+def _normalize_us_dates(lines: Sequence[SourceLine]) -> tuple[SourceLine, ...]:
     """Rewrite dates year first if some can only be month first and none only day first."""
-    days = [found for line in lines for one in line.cells if (found := _SLASHED.match(one.text))]
-    first, second = (max((int(one[n]) for one in days), default=0) for n in (1, 2))
+    days = [match for line in lines for cell in line.cells if (match := _SLASHED.match(cell.text))]
+    first, second = (max((int(date_match[n]) for date_match in days), default=0) for n in (1, 2))
     if not first <= _MONTHS < second:
         return tuple(lines)
 
-    def turned(cell: SourceCell) -> SourceCell:
+    def normalize_cell(cell: SourceCell) -> SourceCell:
         text = _SLASHED.sub(lambda day: f"{day[3]}-{day[1]:0>2}-{day[2]:0>2}", cell.text)
         return cell if text == cell.text else replace(cell, text=text, value=text)
 
-    return tuple(replace(line, cells=tuple(map(turned, line.cells))) for line in lines)
+    return tuple(replace(line, cells=tuple(map(normalize_cell, line.cells))) for line in lines)
 
 
-def _kept_cell(given: SourceCell | str, *, masked: bool) -> SourceCell:
-    cell = SourceCell(given) if isinstance(given, str) else given
+def _sanitize_cell(raw_cell: SourceCell | str, *, masked: bool) -> SourceCell:
+    cell = SourceCell(raw_cell) if isinstance(raw_cell, str) else raw_cell
     digits = sum(map(str.isdecimal, cell.text))
     if masked and digits >= len("800101"):
         return SourceCell(MASKED, origin=cell.origin)
-    text = kept(_WHOLE.sub(r"\1", cell.text)).translate(_HARD_SPACES)
-    same = MASKED not in text and not isinstance(cell.value, str | None)
-    return replace(cell, text=text, value=cell.value if same else text or None)
+    text = sanitize_text(_WHOLE.sub(r"\1", cell.text)).translate(_HARD_SPACES)
+    keeps_value = MASKED not in text and not isinstance(cell.value, str | None)
+    return replace(cell, text=text, value=cell.value if keeps_value else text or None)
 
 
-def key(text: str) -> str:
+def comparison_key(text: str) -> str:
     """Normalize a name for comparison: "Fr.o.m." and "FR O M" both give "from"."""
     return re.sub(r"[^\w§]|_", "", fold_for_search(text).casefold())

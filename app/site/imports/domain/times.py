@@ -44,71 +44,77 @@ _HOURS = re.compile(
     rf"(?:ca\.? )?({_CLOCK}|\d{{4}}))?(?!\d)",
     re.IGNORECASE,
 )
-_A_HOUSE = re.compile(r"(?:gatan|vägen|gränd|torget|plan|rum|sal) $", re.IGNORECASE)
-_BEFORE_IT = re.compile(r"\b(?:kaffe|fika|samling)(?: från)? $", re.IGNORECASE)
+_STREET_OR_ROOM_PATTERN = re.compile(r"(?:gatan|vägen|gränd|torget|plan|rum|sal) $", re.IGNORECASE)
+_PRE_MEETING_PATTERN = re.compile(r"\b(?:kaffe|fika|samling)(?: från)? $", re.IGNORECASE)
 _NOON = 12
 
 
-def flat(text: str) -> str:
+def normalize_text(text: str) -> str:
     """Normalize dashes and spaces, keeping tabs and line breaks."""
     return re.sub(r"[^\S\t\n]+", " ", fold_for_search(text)).strip()
 
 
-def or_text(read: Callable[[str], T], text: str) -> T | str:
+def parse_or_keep_text(parse: Callable[[str], T], text: str) -> T | str:
     """Parse a text, or return it unchanged so that the page can report the error."""
     try:
-        return read(text)
+        return parse(text)
     except parsing.ParseError:
         return text
 
 
-def year_in(*texts: str) -> int | None:
+def find_year(*texts: str) -> int | None:
     """Return the year from the first text that names exactly one."""
-    named = (set(YEAR.findall(text.replace("_", " "))) for text in texts)
-    return next((int(*years) for years in named if len(years) == 1), None)
+    year_sets = (set(YEAR.findall(text.replace("_", " "))) for text in texts)
+    return next((int(*years) for years in year_sets if len(years) == 1), None)
 
 
-def day(text: str, year: int | None = None) -> date | str:
+def parse_date_or_text(text: str, year: int | None = None) -> date | str:
     """Parse a date, in ``year`` if it names none; return the text if that fails."""
-    whole = f"20{text}" if re.fullmatch(r"[12]\d-\d\d-\d\d", text) else text  # as Excel shows it
-    return or_text(lambda typed: parsing.parse_date(typed, year=year), whole)
+    full_text = (
+        f"20{text}" if re.fullmatch(r"[12]\d-\d\d-\d\d", text) else text
+    )  # as Excel shows it
+    return parse_or_keep_text(lambda date_text: parsing.parse_date(date_text, year=year), full_text)
 
 
-def bound(text: str, *, last: bool, year: int | None = None) -> date | str:
+def parse_period_bound(text: str, *, last: bool, year: int | None = None) -> date | str:
     """Parse a date, or the first or ``last`` day of a month or year."""
     if re.fullmatch(_YEAR, text):
         return date(int(text), 12, 31) if last else date(int(text), 1, 1)
     in_digits = re.fullmatch(rf"{_YEAR}-\d\d", text)
     if not in_digits and not re.match(_MONTH, text, re.IGNORECASE):
-        return day(text, year)
-    first = day(f"{text}-01" if in_digits else f"1 {text}", year)
+        return parse_date_or_text(text, year)
+    first = parse_date_or_text(f"{text}-01" if in_digits else f"1 {text}", year)
     if isinstance(first, str):
         return text
     return first.replace(day=monthrange(first.year, first.month)[1]) if last else first
 
 
-def period(found: re.Match[str]) -> tuple[date | str, date | str]:
+def parse_period(match: re.Match[str]) -> tuple[date | str, date | str]:
     """Return the first and last day of a PERIOD match; one year may apply to both."""
-    ends_on = bound(found[2], last=True, year=year_in(found[1]))
+    ends_on = parse_period_bound(match[2], last=True, year=find_year(match[1]))
     year = ends_on.year if isinstance(ends_on, date) else None
-    return bound(found[1], last=False, year=year), ends_on
+    return parse_period_bound(match[1], last=False, year=year), ends_on
 
 
-def clock(text: str) -> time | str:
+def parse_time_or_text(text: str) -> time | str:
     """Parse a time of day, also with am/pm; return the text if that fails."""
-    typed, half = re.subn(r" ?[ap]m$", "", text.lower())
-    read = or_text(parsing.parse_time, typed)
-    if half and isinstance(read, time):
-        return read.replace(hour=read.hour % _NOON + _NOON * text.lower().endswith("pm"))
-    return read
+    time_text, has_am_pm = re.subn(r" ?[ap]m$", "", text.lower())
+    parsed = parse_or_keep_text(parsing.parse_time, time_text)
+    if has_am_pm and isinstance(parsed, time):
+        return parsed.replace(hour=parsed.hour % _NOON + _NOON * text.lower().endswith("pm"))
+    return parsed
 
 
-def hours(text: str) -> tuple[time | str, time | str, str]:
+def extract_times(text: str) -> tuple[time | str, time | str, str]:
     """Return a text's start time, end time ("" if missing) and the remaining text."""
-    for found in _HOURS.finditer(text):
-        if _BEFORE_IT.search(text[: found.start()]):
+    for match in _HOURS.finditer(text):
+        if _PRE_MEETING_PATTERN.search(text[: match.start()]):
             continue
-        if not _A_HOUSE.search(text[: found.start()]) or not found[0][0].isdigit():
-            rest = f"{text[: found.start()]}\t{text[found.end() :]}"
-            return clock(found[1]), clock(found[2]) if found[2] else "", rest
+        if not _STREET_OR_ROOM_PATTERN.search(text[: match.start()]) or not match[0][0].isdigit():
+            rest = f"{text[: match.start()]}\t{text[match.end() :]}"
+            return (
+                parse_time_or_text(match[1]),
+                parse_time_or_text(match[2]) if match[2] else "",
+                rest,
+            )
     return "", "", text

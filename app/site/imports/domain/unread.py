@@ -61,27 +61,35 @@ class Usage:
     def use_text(self, text: str) -> None:
         """Note that a passage has been read. A line of the file may straddle two passages."""
         self._count += 1
-        for word in _words(text):
+        for word in _split_words(text):
             self._passages[word] |= {self._count - 1, self._count}
 
     def has_text(self, text: str) -> bool:
         """Say whether every line of a text lies within what has been read."""
         for line in text.split("\n"):
-            passages = [self._passages.get(word, set()) for word in _words(_LEAD.sub("", line))]
+            passages = [
+                self._passages.get(word, set()) for word in _split_words(_LEAD.sub("", line))
+            ]
             if passages and not set.intersection(*sorted(passages, key=len)):
                 return False
-        return bool(self._count) or not _words(text)
+        return bool(self._count) or not _split_words(text)
 
     def list_unread(self, source: Source) -> list[Unread]:
         """List everything in a source that was neither read nor a title of what was read."""
         tables = [block for block in source.blocks if isinstance(block, SourceTable)]
         delimited = source.tables[len(tables) :]
         if any(self.is_used(line) for table in delimited for line in table.lines):
-            return [entry for table in (*delimited, *tables) for entry in self._in_table(table)]
-        blocks = flow.flowed(source, lambda line, _: not flow.is_cut(line)).blocks
-        return list(self._in_blocks(blocks))
+            return [
+                entry
+                for table in (*delimited, *tables)
+                for entry in self._list_unread_in_table(table)
+            ]
+        blocks = flow.reflow_paragraphs(source, lambda line, _: not flow.ends_mid_word(line)).blocks
+        return list(self._list_unread_in_blocks(blocks))
 
-    def _in_blocks(self, blocks: Sequence[SourceParagraph | SourceTable]) -> Iterator[Unread]:
+    def _list_unread_in_blocks(
+        self, blocks: Sequence[SourceParagraph | SourceTable]
+    ) -> Iterator[Unread]:
         """Yield unread blocks, skipping opening titles and later repeats of their words."""
         is_opening, title_words = bool(self.cells or self._count), set[str]()
         tables = 0
@@ -89,21 +97,23 @@ class Usage:
             is_opening &= index < _MAX_TITLES and isinstance(block, SourceParagraph)
             if isinstance(block, SourceTable):
                 tables += 1
-                yield from self._in_table(replace(block, name=block.name or f"Tabell {tables}"))
+                yield from self._list_unread_in_table(
+                    replace(block, name=block.name or f"Tabell {tables}")
+                )
                 continue
-            words = {word for word in _words(block.text) if not word.isdecimal()}
+            words = {word for word in _split_words(block.text) if not word.isdecimal()}
             if self.has_text(block.text):
                 is_opening &= not re.search(r"[\t@]", block.text) and _is_title(block.text)
             elif _is_title(block.text) and (is_opening or (title_words and words <= title_words)):
                 title_words |= words
             else:
-                yield self._entry("", [block.text], [SourceCell(block.text)])
+                yield self._build_entry("", [block.text], [SourceCell(block.text)])
 
     def is_used(self, line: SourceLine) -> bool:
         """Say whether any cell of a row has been read."""
         return any(cell.text and cell.origin in self.cells for cell in line.cells)
 
-    def _in_table(self, table: SourceTable) -> Iterator[Unread]:
+    def _list_unread_in_table(self, table: SourceTable) -> Iterator[Unread]:
         used = [self.is_used(line) or self.has_text(line.text) for line in table.lines]
         is_data = (
             is_used and line.filled[1:] for is_used, line in zip(used, table.lines, strict=True)
@@ -119,47 +129,51 @@ class Usage:
             if is_used:
                 for line in filter(self.is_used, lines):
                     for index, cell in enumerate(line.cells):
-                        if _words(cell.text) and cell.origin not in self.cells:
+                        if _split_words(cell.text) and cell.origin not in self.cells:
                             name = self.column_names.get(cell.origin, f"Kolumn {index + 1}")
                             columns[name].append((line, cell))
             else:
                 last = f"–{lines[-1].number}" if lines[1:] else ""
                 cells = [cell for line in lines for cell in line.cells]
-                yield self._entry(table.where(lines[0]) + last, [n.text for n in lines], cells)
+                yield self._build_entry(
+                    table.where(lines[0]) + last, [n.text for n in lines], cells
+                )
         for name, entries in columns.items():
             where = f"{table.name}, kolumnen ”{name}”" if table.name else f"Kolumnen ”{name}”"
             quotes = list(dict.fromkeys(cell.text for _, cell in entries))
             if len(entries) <= _MAX_QUOTES:
                 quotes = [f"{cell.text} (rad {line.number})" for line, cell in entries]
-            yield self._entry(where, quotes, [cell for _, cell in entries], name)
+            yield self._build_entry(where, quotes, [cell for _, cell in entries], name)
 
-    def _entry(
+    def _build_entry(
         self, where: str, quotes: Sequence[str], cells: Sequence[SourceCell], name: str = ""
     ) -> Unread:
-        shown = [_shorten(quote) for quote in quotes[:_MAX_QUOTES]]
-        more = f" och {len(quotes) - len(shown)} till" if quotes[_MAX_QUOTES:] else ""
+        short_quotes = [_shorten(quote) for quote in quotes[:_MAX_QUOTES]]
+        suffix = f" och {len(quotes) - len(short_quotes)} till" if quotes[_MAX_QUOTES:] else ""
         amounts = [amount for cell in cells for amount in self._list_amounts(cell, name)]
         if amounts[1:] and amounts[-1] == sum(amounts[:-1]) and amounts[2:]:  # ends with its sum
             amounts.pop()
-        return Unread(where, "; ".join(shown) + more, sum(amounts) or None, tuple(cells))
+        return Unread(where, "; ".join(short_quotes) + suffix, sum(amounts) or None, tuple(cells))
 
     def _list_amounts(self, cell: SourceCell, column_name: str) -> list[int]:
-        text = times.flat(cell.text)
-        unit = grant_facts.unit_in(column_name) or self.amount_unit or cell.implied_unit
-        amounts = [amount for _, amount in grant_facts.amounts_in(text, range(0), unit)]
+        text = times.normalize_text(cell.text)
+        unit = grant_facts.find_amount_unit(column_name) or self.amount_unit or cell.implied_unit
+        amounts = [amount for _, amount in grant_facts.parse_yearly_amounts(text, range(0), unit)]
         is_number = re.fullmatch(r"\d+(?:,\d+)?", text) and not times.YEAR.fullmatch(text)
         if is_number and self.amount_unit is not None and grant_facts.may_be_grant(text, unit):
-            amounts = [grant_facts.ore(text, unit)]
+            amounts = [grant_facts.parse_amount(text, unit)]
         return [amount for amount in amounts if isinstance(amount, int)]
 
 
-def _words(text: str) -> list[str]:
+def _split_words(text: str) -> list[str]:
     return re.findall(r"\w+", fold_for_search(text).lower())
 
 
 def _is_title(text: str) -> bool:
     is_short = len(text) <= _MAX_TITLE_LENGTH and not text.endswith(".")
-    return is_short and "@" not in text and not grant_facts.has_money(times.flat(text))
+    return (
+        is_short and "@" not in text and not grant_facts.contains_amount(times.normalize_text(text))
+    )
 
 
 def _shorten(text: str) -> str:

@@ -10,19 +10,19 @@ from app.meetings.calendar import services as calendar_services
 from app.meetings.legacy_minutes import queries as legacy_minutes
 from app.site.imports.domain import calendar
 from app.site.imports.domain.rows import ImportRow
-from app.site.imports.services.kind import Kind, Made, Saving
+from app.site.imports.services.kind import CreatedIds, Kind, SaveContext
 
 
-def _known(saving: Saving, row: ImportRow) -> str:
+def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
     session, year = saving.session, row["held_on"].year
-    board = organisation.get_board(session).id
+    board_id = organisation.get_board(session).id
     if any(
-        (one.body_id, one.held_on) == (board, row["held_on"])
-        for one in legacy_minutes.list_minutes(session)
+        (imported_minutes.body_id, imported_minutes.held_on) == (board_id, row["held_on"])
+        for imported_minutes in legacy_minutes.list_minutes(session)
     ):
         return f"Sammanträdet {row['held_on']} har hållits, och protokollet är importerat."
-    plan = plans.find_plan(session, body_id=board, year=year)
-    for day in plans.list_year_days(session, plan, body_id=board, year=year):
+    plan = plans.find_plan(session, body_id=board_id, year=year)
+    for day in plans.list_year_days(session, plan, body_id=board_id, year=year):
         hours = day.hours
         if hours.held_on == row["held_on"] and (
             hours.starts_at == row["starts_at"]
@@ -32,14 +32,14 @@ def _known(saving: Saving, row: ImportRow) -> str:
     return ""
 
 
-def _save(saving: Saving, row: ImportRow) -> None:
-    board = organisation.get_board(saving.session).id
+def _save_planned_meeting(saving: SaveContext, row: ImportRow) -> None:
+    board_id = organisation.get_board(saving.session).id
     facts = calendar_services.DayFacts(**row.values)
-    calendar_services.import_day(saving.session, actor=saving.actor, body_id=board, facts=facts)
+    calendar_services.import_day(saving.session, actor=saving.actor, body_id=board_id, facts=facts)
 
 
-def _in_the_way(session: Session, made: Made) -> Iterator[str]:
-    for day in plans.list_dates_with_meetings(session, made.get("planned_meeting", ())):
+def _list_undo_blockers(session: Session, created_ids: CreatedIds) -> Iterator[str]:
+    for day in plans.list_dates_with_meetings(session, created_ids.get("planned_meeting", ())):
         yield f"Dagen {day} har blivit ett sammanträde. Ställ in det om det inte ska hållas."
 
 
@@ -48,10 +48,10 @@ KIND = Kind(
     label="Årets sammanträden",
     hint="En kalender från Outlook, eller en lista med dag, tid och plats.",
     groups=calendar.GROUPS,
-    read=calendar.read,
+    read=calendar.read_calendar,
     as_json=calendar.as_json,
-    known=_known,
-    save=_save,
-    in_the_way=_in_the_way,
+    known=_describe_duplicate,
+    save=_save_planned_meeting,
+    in_the_way=_list_undo_blockers,
     shown_at="planning.latest",
 )

@@ -11,7 +11,7 @@ from app.kernel.core.actor import Actor
 from app.kernel.core.errors import DomainError
 from app.kernel.text.swedish import join_words
 from app.site.imports import queries
-from app.site.imports.domain import moves
+from app.site.imports.domain import drafts
 from app.site.imports.domain.rows import ImportRow
 from app.site.imports.domain.stored_source import dump_source, load_source
 from app.site.imports.models import Move, MovePart
@@ -20,16 +20,16 @@ from app.site.imports.services.kind import Kind
 from app.site.imports.services.reading import Reading, read_source
 
 
-def draft(session: Session, move_id: int) -> Move:
+def get_draft_for_update(session: Session, move_id: int) -> Move:
     """Lock a draft import and mark it as changed; raise DomainError if not a draft."""
-    move = queries.move(session, move_id, locked=True)
-    if move.state is not moves.MoveState.DRAFT:
+    move = queries.get_import(session, move_id, locked=True)
+    if move.state is not drafts.MoveState.DRAFT:
         raise DomainError("moving_in.no_draft")
     move.changed_at, move.trouble = clock.now(), ""
     return move
 
 
-def add(
+def add_to_draft(
     session: Session,
     *,
     actor: Actor | None,
@@ -41,126 +41,135 @@ def add(
         move = Move(user_id=actor.user_id if actor else None, changed_at=clock.now())
         session.add(move)
     else:
-        move = draft(session, move_id)
-    for one in readings:
-        groups = one.kind.by_name if one.kind else {}
+        move = get_draft_for_update(session, move_id)
+    for reading in readings:
+        groups = reading.kind.by_name if reading.kind else {}
         part = MovePart(
-            name=one.name,
-            kind=one.kind.name if one.kind else "",
-            refusal=one.refusal,
-            rows=[moves.stored(groups, row) for row in one.rows],
-            content=one.content,
-            source=dump_source(one.source) if one.source and one.choices else {},
-            mapping=one.dump_mapping(),
+            name=reading.name,
+            kind=reading.kind.name if reading.kind else "",
+            refusal=reading.refusal,
+            rows=[drafts.serialize_row(groups, row) for row in reading.rows],
+            content=reading.content,
+            source=dump_source(reading.source) if reading.source and reading.choices else {},
+            mapping=reading.dump_mapping(),
         )
         move.parts.append(part)
-    if len(move.parts) > moves.MOST_FILES:
-        raise DomainError("moving_in.too_many", most=moves.MOST_FILES)
+    if len(move.parts) > drafts.MAX_FILES:
+        raise DomainError("moving_in.too_many", most=drafts.MAX_FILES)
     session.flush()
     return move
 
 
-def in_order(move: Move) -> list[tuple[MovePart, Kind]]:
+def list_parts_in_save_order(move: Move) -> list[tuple[MovePart, Kind]]:
     """List an import's readable files with their kinds, in the order they are saved."""
     return [
         (part, kind) for kind in KINDS.values() for part in move.parts if part.kind == kind.name
     ]
 
 
-def correct(
+def save_corrections(
     session: Session,
     *,
     move_id: int,
-    given: Mapping[str, moves.RowCorrection],
-    without: int | None = None,
+    corrections: Mapping[str, drafts.RowCorrection],
+    dropped_part_id: int | None = None,
 ) -> None:
     """Store corrections by row place ("12-0", a child "12-0-3"), and drop one part."""
-    move = draft(session, move_id)
-    touched = {place.partition("-")[0] for place in given}
-    for part, kind in in_order(move):
-        if str(part.id) in touched:
+    move = get_draft_for_update(session, move_id)
+    changed_part_ids = {place.partition("-")[0] for place in corrections}
+    for part, kind in list_parts_in_save_order(move):
+        if str(part.id) in changed_part_ids:
             part.rows = [
-                moves.corrected(kind.by_name, row, f"{part.id}-{n}", given)
+                drafts.apply_corrections(kind.by_name, row, f"{part.id}-{n}", corrections)
                 for n, row in enumerate(part.rows)
             ]
-    move.parts = [part for part in move.parts if part.id != without]
+    move.parts = [part for part in move.parts if part.id != dropped_part_id]
 
 
 def remap(session: Session, *, move_id: int, answers: Mapping[int, Mapping[str, str]]) -> None:
     """Read parts again with changed answers, given by part. Corrections of rows are kept."""
-    context = queries.context(session)
-    for part, kind in in_order(draft(session, move_id)):
+    context = queries.load_import_context(session)
+    for part, kind in list_parts_in_save_order(get_draft_for_update(session, move_id)):
         if not (answers.get(part.id) and part.source):
             continue
-        source, earlier = load_source(part.source), part.mapping["answers"]
+        source, previous_answers = load_source(part.source), part.mapping["answers"]
         readings = [
-            read_source(source, context, kind, a)
-            for a in (earlier, {**earlier, **answers[part.id]})
+            read_source(source, context, kind, answer_set)
+            for answer_set in (previous_answers, {**previous_answers, **answers[part.id]})
         ]
-        before, after = ([moves.stored(kind.by_name, row) for row in r.rows] for r in readings)
+        before, after = (
+            [drafts.serialize_row(kind.by_name, row) for row in reading.rows]
+            for reading in readings
+        )
         orphans = part.mapping.get("orphans", [])  # in case a later mapping brings them back
         before += [old for old, _ in orphans]
         edited = [*part.rows, *(new for _, new in orphans)]
-        part.rows = moves.carry_over(before, edited, after)
+        part.rows = drafts.carry_over_corrections(before, edited, after)
         part.mapping = readings[-1].dump_mapping() | {
-            "orphans": moves.list_orphans(before, edited, after)
+            "orphans": drafts.list_orphans(before, edited, after)
         }
 
 
 def total_by_year(move: Move) -> dict[int, int]:
     """Return the öre for each year in all the files of a draft."""
     totals: Counter[int] = Counter()
-    for part, kind in in_order(move):
+    for part, kind in list_parts_in_save_order(move):
         if kind.totals:
-            totals.update(kind.totals([moves.restored(kind.by_name, row) for row in part.rows]))
+            totals.update(
+                kind.totals([drafts.deserialize_row(kind.by_name, row) for row in part.rows])
+            )
     return dict(sorted(totals.items()))
 
 
-def check_answered(session: Session, *, move_id: int, confirmed_totals: str) -> None:
+def require_confirmed(session: Session, *, move_id: int, confirmed_totals: str) -> None:
     """Require that every status is mapped and that exactly these totals are confirmed."""
-    move = draft(session, move_id)
+    move = get_draft_for_update(session, move_id)
     for part in move.parts:
         choices = part.mapping.get("choices", ())
-        if texts := [f"”{c['text']}”" for c in choices if c["required"] and not c["meaning"]]:
+        if texts := [
+            f"”{choice['text']}”"
+            for choice in choices
+            if choice["required"] and not choice["meaning"]
+        ]:
             raise DomainError("moving_in.unanswered", texts=join_words(texts), name=part.name)
-    if (totals := total_by_year(move)) and confirmed_totals != moves.format_totals(totals):
+    if (totals := total_by_year(move)) and confirmed_totals != drafts.format_totals(totals):
         raise DomainError("moving_in.unconfirmed")
 
 
 def add_child(session: Session, *, move_id: int, place: str, group: str) -> str:
     """Add an empty child to a row, for something the parser missed; return its place."""
-    for part, kind in in_order(draft(session, move_id)):
+    for part, kind in list_parts_in_save_order(get_draft_for_update(session, move_id)):
         for n, row in enumerate(part.rows):
             if f"{part.id}-{n}" == place and group in kind.by_name[row["group"]].adds:
-                child = moves.stored(kind.by_name, ImportRow(group, {}, where="Ny rad"))
-                longer = {**row, "children": [*row["children"], child]}
-                part.rows = [*part.rows[:n], longer, *part.rows[n + 1 :]]
+                child = drafts.serialize_row(kind.by_name, ImportRow(group, {}, where="Ny rad"))
+                extended_row = {**row, "children": [*row["children"], child]}
+                part.rows = [*part.rows[:n], extended_row, *part.rows[n + 1 :]]
                 return f"{place}-{len(row['children'])}"
     return place
 
 
-def fill_in_the_rest(session: Session, *, move_id: int, place: str) -> None:
+def copy_answers_to_other_rows(session: Session, *, move_id: int, place: str) -> None:
     """Copy a row's values to the same file's rows that have the same open questions."""
     part_id, _, number = place.partition("-")
-    for part, kind in in_order(draft(session, move_id)):
+    for part, kind in list_parts_in_save_order(get_draft_for_update(session, move_id)):
         if str(part.id) == part_id and number.isdecimal() and int(number) < len(part.rows):
-            part.rows = moves.filled_in(kind.by_name, part.rows, part.rows[int(number)])
+            part.rows = drafts.fill_shared_answers(kind.by_name, part.rows, part.rows[int(number)])
 
 
-def turn(session: Session, *, move_id: int, place: str) -> None:
+def convert_row(session: Session, *, move_id: int, place: str) -> None:
     """Convert a row to its alternative type, such as another day into a meeting."""
-    for part, _ in in_order(draft(session, move_id)):
+    for part, _ in list_parts_in_save_order(get_draft_for_update(session, move_id)):
         part.rows = [
             {**row, **row["extra"].get("rather", {})} if f"{part.id}-{n}" == place else row
             for n, row in enumerate(part.rows)
         ]
 
 
-def discard(session: Session, *, move_id: int) -> None:
-    session.delete(draft(session, move_id))
+def discard_draft(session: Session, *, move_id: int) -> None:
+    session.delete(get_draft_for_update(session, move_id))
 
 
-def discard_forgotten(session: Session) -> None:
+def discard_stale_drafts(session: Session) -> None:
     """Delete abandoned drafts, since they hold names and addresses (rule GDPR)."""
-    for move in queries.drafts_before(session, clock.now() - timedelta(days=moves.DRAFT_DAYS)):
+    for move in queries.list_stale_drafts(session, clock.now() - timedelta(days=drafts.DRAFT_DAYS)):
         session.delete(move)

@@ -17,75 +17,91 @@ from app.kernel.core.actor import Actor
 from app.kernel.database import counters
 from app.site.imports.domain import case_numbers, initiatives, source
 from app.site.imports.domain.rows import ImportRow
-from app.site.imports.services.kind import Kind, Made, Saving
+from app.site.imports.services.kind import CreatedIds, Kind, SaveContext
 
-MADE_UP = "Medfinansiering av "  # the heading of a case that no register has brought yet
+GENERATED_HEADING_PREFIX = (
+    "Medfinansiering av "  # the heading of a case that no register has brought yet
+)
 
 
-def _known(saving: Saving, row: ImportRow) -> str:
+def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
     """Describe an initiative with the same name and first owner and overlapping period."""
-    for one in initiatives_queries.list_all_initiatives(saving.session):
-        same = (source.key(one.name), source.key(one.application.organisation)) == (
-            source.key(row["name"]),
-            source.key(row["owner"]),
+    for initiative in initiatives_queries.list_all_initiatives(saving.session):
+        is_same = (
+            source.comparison_key(initiative.name),
+            source.comparison_key(initiative.application.organisation),
+        ) == (
+            source.comparison_key(row["name"]),
+            source.comparison_key(row["owner"]),
         )
-        first, last = row["starts_on"] or one.starts_on, row["ends_on"] or one.ends_on
-        if same and first <= one.ends_on and one.starts_on <= last:
-            return f"Insatsen {one.name} finns redan."
+        first, last = row["starts_on"] or initiative.starts_on, row["ends_on"] or initiative.ends_on
+        if is_same and first <= initiative.ends_on and initiative.starts_on <= last:
+            return f"Insatsen {initiative.name} finns redan."
     return ""
 
 
-def _save(saving: Saving, row: ImportRow) -> None:
-    grant = initiatives.grant_of(row, clock.today())
-    case_id = _case(saving, grant, row["case"])
-    made = initiative_services.import_initiative(
+def _save_initiative(saving: SaveContext, row: ImportRow) -> None:
+    grant = initiatives.build_grant(row, clock.today())
+    case_id = _find_or_open_case(saving, grant, row["case"])
+    initiative = initiative_services.import_initiative(
         saving.session, actor=saving.actor, grant=grant, case_id=case_id
     )
-    reports.mark_past_reports_imported(saving.session, made)
+    reports.mark_past_reports_imported(saving.session, initiative)
 
 
-def _case(saving: Saving, grant: EarlierGrant, number: str) -> int:
+def _find_or_open_case(saving: SaveContext, grant: EarlierGrant, number: str) -> int:
     """Return the id of the numbered case, opening one if needed; one per initiative.
 
     An initiative without a number takes none from the series, which the old register may use.
     """
     session = saving.session
     if not register.find_case(session, number):
-        alike = register.find_cases(session, case_numbers.spellings(number))
-        number = next((one.number for one in alike if _is_about(one.heading, grant)), number)
+        similar_cases = register.find_cases(
+            session, case_numbers.list_alternative_spellings(number)
+        )
+        number = next(
+            (
+                similar_case.number
+                for similar_case in similar_cases
+                if _is_about(similar_case.heading, grant)
+            ),
+            number,
+        )
     numbers = (
         f"{number or 'Insats'}-{n}" if n or not number else number
         for n in count(0 if number else 1)
     )
-    while found := register.find_case(session, free := next(numbers)):
-        taken = applications.find_application_for_case(session, found.id)
+    while existing_case := register.find_case(session, candidate := next(numbers)):
+        application = applications.find_application_for_case(session, existing_case.id)
         if (
-            free == number
-            and not taken
-            and not initiatives_queries.find_imported_application_id(session, found.id)
+            candidate == number
+            and not application
+            and not initiatives_queries.find_imported_application_id(session, existing_case.id)
         ):
-            return found.id
-    if read := parse_foreign_number(number, grant.starts_on.year):
-        counters.continue_from(session, build_counter_name(read.year), read.serial)
+            return existing_case.id
+    if parsed_number := parse_foreign_number(number, grant.starts_on.year):
+        counters.continue_from(
+            session, build_counter_name(parsed_number.year), parsed_number.serial
+        )
     return register_services.adopt_case(
         session,
         actor=saving.actor,
-        number=free,
-        heading=f"{MADE_UP}{grant.name}",
+        number=candidate,
+        heading=f"{GENERATED_HEADING_PREFIX}{grant.name}",
         counterpart=grant.owner,
         opened_on=min(grant.decided_on or grant.starts_on, clock.today()),
     ).id
 
 
 def _is_about(heading: str, grant: EarlierGrant) -> bool:
-    return source.key(grant.name) in source.key(heading)
+    return source.comparison_key(grant.name) in source.comparison_key(heading)
 
 
-def _take_back(session: Session, actor: Actor | None, made: Made) -> None:
-    for initiative_id in made.get("initiative", ()):
-        found = initiatives_queries.get_initiative(session, initiative_id)
-        reports.delete_imported_reports(session, found)
-        initiative_services.delete_imported_initiative(session, actor=actor, initiative=found)
+def _undo_import(session: Session, actor: Actor | None, created_ids: CreatedIds) -> None:
+    for initiative_id in created_ids.get("initiative", ()):
+        initiative = initiatives_queries.get_initiative(session, initiative_id)
+        reports.delete_imported_reports(session, initiative)
+        initiative_services.delete_imported_initiative(session, actor=actor, initiative=initiative)
 
 
 KIND = Kind(
@@ -93,11 +109,11 @@ KIND = Kind(
     label="Beviljade insatser",
     hint="En lista med insats, insatsägare, period, beviljat belopp per år och beslut.",
     groups=initiatives.GROUPS,
-    read=initiatives.read,
+    read=initiatives.read_initiatives,
     as_json=initiatives.as_json,
     totals=initiatives.total_by_year,
-    known=_known,
-    save=_save,
-    take_back=_take_back,
+    known=_describe_duplicate,
+    save=_save_initiative,
+    take_back=_undo_import,
     shown_at="followup.index",
 )

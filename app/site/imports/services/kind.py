@@ -8,15 +8,15 @@ from sqlalchemy.orm import Session
 
 from app.kernel.core.actor import Actor
 from app.site.imports.domain.mapping import Mapper
-from app.site.imports.domain.rows import Context, Group, ImportRow, Question, settled
+from app.site.imports.domain.rows import Context, Group, ImportRow, Question, validate_row
 from app.site.imports.domain.source import Source
 
-Made = Mapping[str, Sequence[int]]
+CreatedIds = Mapping[str, Sequence[int]]
 """The ids of the rows that an import has added, by table."""
 
 
 @dataclass(frozen=True, slots=True)
-class Saving:
+class SaveContext:
     """The session, actor and file that a row is saved with; ``content`` if the kind keeps it."""
 
     session: Session
@@ -56,14 +56,14 @@ class Kind:
     groups: tuple[Group, ...]
     read: Callable[[Source, Context, Mapper], Iterable[ImportRow]]
     as_json: Callable[[Sequence[ImportRow]], dict[str, Any]]
-    known: Callable[[Saving, ImportRow], str]
-    save: Callable[[Saving, ImportRow], None]
-    ask: Callable[[Saving, ImportRow], Question | None] = lambda *_: None
+    known: Callable[[SaveContext, ImportRow], str]
+    save: Callable[[SaveContext, ImportRow], None]
+    ask: Callable[[SaveContext, ImportRow], Question | None] = lambda *_: None
     check: Callable[[Context, ImportRow], Mapping[str, str]] = lambda *_: {}
     totals: Callable[[Sequence[ImportRow]], dict[int, int]] | None = None
     keeps_file: bool = False
-    in_the_way: Callable[[Session, Made], Iterable[str]] = lambda *_: ()
-    take_back: Callable[[Session, Actor | None, Made], None] = lambda *_: None
+    in_the_way: Callable[[Session, CreatedIds], Iterable[str]] = lambda *_: ()
+    take_back: Callable[[Session, Actor | None, CreatedIds], None] = lambda *_: None
     shown_at: str = ""
 
     @property
@@ -76,4 +76,4 @@ class Kind:
     ) -> list[ImportRow]:
         """Parse a source into validated rows."""
         groups = self.by_name
-        return [settled(groups, row) for row in self.read(source, context, mapper or Mapper())]
+        return [validate_row(groups, row) for row in self.read(source, context, mapper or Mapper())]

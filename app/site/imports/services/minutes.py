@@ -14,42 +14,44 @@ from app.meetings.minutes import queries as minutes_queries
 from app.meetings.minutes.domain.terms import counter_name, series_of
 from app.site.imports.domain import minutes, source
 from app.site.imports.domain.rows import Context, ImportRow
-from app.site.imports.services.kind import Kind, Made, Saving
+from app.site.imports.services.kind import CreatedIds, Kind, SaveContext
 
 
-def _body_id(session: Session, row: ImportRow) -> int:
+def _get_body_id(session: Session, row: ImportRow) -> int:
     bodies = organisation.list_bodies(session)
     for body in bodies:
-        if source.key(body.name) == source.key(row["body"]):
+        if source.comparison_key(body.name) == source.comparison_key(row["body"]):
             return body.id
-    known = ", ".join(body.name for body in bodies)
-    raise DomainError("moving_in.minutes_body", field="body", body=row["body"], known=known)
+    body_names = ", ".join(body.name for body in bodies)
+    raise DomainError("moving_in.minutes_body", field="body", body=row["body"], known=body_names)
 
 
-def _check(context: Context, row: ImportRow) -> dict[str, str]:
-    if not row["body"] or source.key(row["body"]) in map(source.key, context.bodies):
+def _check_body(context: Context, row: ImportRow) -> dict[str, str]:
+    if not row["body"] or source.comparison_key(row["body"]) in map(
+        source.comparison_key, context.bodies
+    ):
         return {}
     error = DomainError("moving_in.minutes_body", body=row["body"], known=", ".join(context.bodies))
     return {"body": format_error(error)}
 
 
-def _known(saving: Saving, _row: ImportRow) -> str:
-    found = legacy_minutes.find_minutes_by_file_content(saving.session, saving.content)
-    return f"Filen finns redan, som protokoll från {found.held_on}." if found else ""
+def _describe_duplicate(saving: SaveContext, _row: ImportRow) -> str:
+    existing = legacy_minutes.find_minutes_by_file_content(saving.session, saving.content)
+    return f"Filen finns redan, som protokoll från {existing.held_on}." if existing else ""
 
 
-def _save(saving: Saving, row: ImportRow) -> None:
-    session, facts = saving.session, minutes.facts_of(row)
+def _save_minutes(saving: SaveContext, row: ImportRow) -> None:
+    session, facts = saving.session, minutes.build_minutes_facts(row)
     if saving.actor is None and "last_number" in row.doubts:  # a command has nobody to ask
         raise DomainError("moving_in.minutes_unconfirmed")
-    body_id, year = _body_id(session, row), facts.held_on.year
+    body_id, year = _get_body_id(session, row), facts.held_on.year
     series = counter_name(series_of(body_id, year))
     # No § number may be allocated between the check and the save
     counters.lock(session, series)
-    numbers = {one.number for one in facts.paragraphs}
-    if given := numbers & minutes_queries.list_used_numbers(session, body_id, year):
+    numbers = {paragraph.number for paragraph in facts.paragraphs}
+    if taken_numbers := numbers & minutes_queries.list_used_numbers(session, body_id, year):
         raise DomainError(
-            "moving_in.minutes_number", number=min(given), body=row["body"], year=year
+            "moving_in.minutes_number", number=min(taken_numbers), body=row["body"], year=year
         )
     legacy_services.import_minutes(
         session,
@@ -59,25 +61,37 @@ def _save(saving: Saving, row: ImportRow) -> None:
         filename=saving.name,
         content=saving.content,
     )
-    counters.continue_from(session, series, _highest(session, body_id, year))
+    counters.continue_from(session, series, _get_highest_paragraph_number(session, body_id, year))
 
 
-def _highest(session: Session, body_id: int, year: int) -> int:
-    borne = legacy_minutes.list_paragraph_numbers(
+def _get_highest_paragraph_number(session: Session, body_id: int, year: int) -> int:
+    used_numbers = legacy_minutes.list_paragraph_numbers(
         session, body_id, year
     ) | minutes_queries.list_used_numbers(session, body_id, year)
-    return max(borne, default=0)
+    return max(used_numbers, default=0)
 
 
-def _take_back(session: Session, _actor: Actor | None, made: Made) -> None:
-    found = [legacy_minutes.get_minutes(session, one) for one in made.get("earlier_minutes", ())]
-    added = legacy_minutes.list_paragraphs(session, made.get("earlier_paragraph", ()))
-    series = sorted({(p.minutes.body_id, p.minutes.held_on.year) for p in added})
-    for row in (*added, *found):
+def _undo_import(session: Session, _actor: Actor | None, created_ids: CreatedIds) -> None:
+    imported_minutes = [
+        legacy_minutes.get_minutes(session, minutes_id)
+        for minutes_id in created_ids.get("earlier_minutes", ())
+    ]
+    imported_paragraphs = legacy_minutes.list_paragraphs(
+        session, created_ids.get("earlier_paragraph", ())
+    )
+    series = sorted(
+        {
+            (paragraph.minutes.body_id, paragraph.minutes.held_on.year)
+            for paragraph in imported_paragraphs
+        }
+    )
+    for row in (*imported_paragraphs, *imported_minutes):
         session.delete(row)
     for body_id, year in series:
         name = counter_name(series_of(body_id, year))
-        counters.release_imported(session, name, partial(_highest, session, body_id, year))
+        counters.release_imported(
+            session, name, partial(_get_highest_paragraph_number, session, body_id, year)
+        )
 
 
 KIND = Kind(
@@ -85,12 +99,12 @@ KIND = Kind(
     label="Tidigare protokoll",
     hint="Justerade protokoll i Word eller PDF, en fil för varje sammanträde.",
     groups=minutes.GROUPS,
-    read=lambda source, context, _mapper: minutes.read(source, context),
+    read=lambda source, context, _mapper: minutes.read_minutes(source, context),
     as_json=minutes.as_json,
-    known=_known,
-    save=_save,
-    check=_check,
+    known=_describe_duplicate,
+    save=_save_minutes,
+    check=_check_body,
     keeps_file=True,
-    take_back=_take_back,
+    take_back=_undo_import,
     shown_at="minutes.latest_decisions",
 )

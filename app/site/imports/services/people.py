@@ -14,71 +14,71 @@ from app.kernel.core.actor import Role
 from app.kernel.core.errors import DomainError, format_error
 from app.site.imports.domain import mentions, people
 from app.site.imports.domain.rows import ImportRow, Question
-from app.site.imports.queries import context
-from app.site.imports.services.kind import Kind, Made, Saving
+from app.site.imports.queries import load_import_context
+from app.site.imports.services.kind import CreatedIds, Kind, SaveContext
 
 
-def _facts(row: ImportRow) -> PersonFacts:
+def _build_person_facts(row: ImportRow) -> PersonFacts:
     return PersonFacts(row["given_name"], row["family_name"], row["email"], row["telephone"])
 
 
-def _body_name(session: Session, row: ImportRow) -> str | None:
-    if row["role"] in people.OUTSIDE:
+def _resolve_body_name(session: Session, row: ImportRow) -> str | None:
+    if row["role"] in people.NON_BODY_ROLES:
         return None
-    known = context(session)
-    in_only_group = row["role"] == Role.MEMBER and len(known.groups) == 1
-    default = known.groups[0] if in_only_group else known.board
-    return mentions.body_named(row["body"] or default, known)
+    existing = load_import_context(session)
+    in_only_group = row["role"] == Role.MEMBER and len(existing.groups) == 1
+    default = existing.groups[0] if in_only_group else existing.board
+    return mentions.resolve_body_name(row["body"] or default, existing)
 
 
-def _match(session: Session, row: ImportRow) -> matching.Match:
-    facts = _facts(row)
+def _match_person(session: Session, row: ImportRow) -> matching.Match:
+    facts = _build_person_facts(row)
     return matching.match_person(
         accounts.list_people(session), facts.name, facts.email, row["same_as"]
     )
 
 
-def _known(saving: Saving, row: ImportRow) -> str:
+def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
     """Describe the existing person or overlapping seat that the row duplicates, else "".
 
     A namesake in that seat is enough, since a skipped row grants nothing to anyone.
     """
-    session, match = saving.session, _match(saving.session, row)
+    session, match = saving.session, _match_person(saving.session, row)
     if not row["role"]:
         return f"{match.person.name} finns redan i personregistret." if match.person else ""
-    body, first = _body_name(session, row), row["valid_from"] or clock.today()
-    first = min(first, row["valid_to"] or first)
+    body, first_day = _resolve_body_name(session, row), row["valid_from"] or clock.today()
+    first_day = min(first_day, row["valid_to"] or first_day)
     for person in filter(None, [match.person] if match.is_settled else match.namesakes):
         for seat in organisation.list_person_seats(session, person.id):
-            meets = first <= (seat.valid_to or first) and seat.valid_from <= (
+            overlaps = first_day <= (seat.valid_to or first_day) and seat.valid_from <= (
                 row["valid_to"] or seat.valid_from
             )
-            if meets and seat.body_name == body and (body or seat.role == row["role"]):
+            if overlaps and seat.body_name == body and (body or seat.role == row["role"]):
                 return f"{person.label} är redan {seat.role_word} {seat.span}. Det ändras inte."
     return ""
 
 
-def _ask(saving: Saving, row: ImportRow) -> Question | None:
-    match = _match(saving.session, row)
+def _build_namesake_question(saving: SaveContext, row: ImportRow) -> Question | None:
+    match = _match_person(saving.session, row)
     if not match.choices:
         return None
-    is_answered = match.is_settled or _known(saving, row)
+    is_answered = match.is_settled or _describe_duplicate(saving, row)
     fault = "" if is_answered else format_error(match.to_error())
     return Question(matching.FIELD, match.choices, fault)
 
 
-def _save(saving: Saving, row: ImportRow) -> None:
+def _save_person_and_seat(saving: SaveContext, row: ImportRow) -> None:
     session, actor = saving.session, saving.actor
     person_id = matching.find_or_create_person(
-        session, actor=actor, facts=_facts(row), answer=row["same_as"]
+        session, actor=actor, facts=_build_person_facts(row), answer=row["same_as"]
     )
     if not row["role"]:
         return
     role, body_id = Role(row["role"]), None
-    if name := _body_name(session, row):
-        there = (body for body in organisation.list_bodies(session) if body.name == name)
-        body = next(there, None) or organisation_services.add_body(
-            session, actor=actor, name=name, kind=people.body_kind(name)
+    if name := _resolve_body_name(session, row):
+        matching_bodies = (body for body in organisation.list_bodies(session) if body.name == name)
+        body = next(matching_bodies, None) or organisation_services.add_body(
+            session, actor=actor, name=name, kind=people.guess_body_kind(name)
         )
         body_id = body.id
         if body.kind is BodyKind.PREPARATORY and role is Role.REGULAR:
@@ -89,7 +89,7 @@ def _save(saving: Saving, row: ImportRow) -> None:
         valid_from=row["valid_from"] or clock.today(),
         valid_to=row["valid_to"],
         body_id=body_id,
-        member_organisation_id=_member(saving, row["member_organisation"]),
+        member_organisation_id=_find_or_create_member(saving, row["member_organisation"]),
         order_of_call=max(row["order_of_call"] or 0, 0),
     )
     try:
@@ -99,14 +99,14 @@ def _save(saving: Saving, row: ImportRow) -> None:
         raise
 
 
-def _member(saving: Saving, written: str) -> int | None:
-    if not written:
+def _find_or_create_member(saving: SaveContext, member_name: str) -> int | None:
+    if not member_name:
         return None
-    name = mentions.member_named(written, context(saving.session))
+    name = mentions.resolve_member_name(member_name, load_import_context(saving.session))
     for member in organisation.list_members(saving.session):
         if member.name == name:
             return member.id
-    party = people.party_type(name)
+    party = people.guess_party_type(name)
     if party is None:
         raise DomainError("moving_in.no_such_member", field="member_organisation", name=name)
     return organisation_services.add_member(
@@ -114,8 +114,8 @@ def _member(saving: Saving, written: str) -> int | None:
     ).id
 
 
-def _in_the_way(session: Session, made: Made) -> Iterator[str]:
-    for name in organisation_services.list_used_seat_holders(session, made.get("seat", ())):
+def _list_undo_blockers(session: Session, created_ids: CreatedIds) -> Iterator[str]:
+    for name in organisation_services.list_used_seat_holders(session, created_ids.get("seat", ())):
         yield f"{name} har kallats, deltagit eller arbetat med stöd av sitt uppdrag."
 
 
@@ -124,11 +124,11 @@ KIND = Kind(
     label="Personer och uppdrag",
     hint="En lista över styrelsen, med namn, uppdrag, medlem och e-postadress.",
     groups=(people.SEATS, people.VACANT),
-    read=people.read,
+    read=people.read_people,
     as_json=people.as_json,
-    known=_known,
-    save=_save,
-    ask=_ask,
-    in_the_way=_in_the_way,
+    known=_describe_duplicate,
+    save=_save_person_and_seat,
+    ask=_build_namesake_question,
+    in_the_way=_list_undo_blockers,
     shown_at="accounts.people",
 )

@@ -54,7 +54,7 @@ def read_file(
     """Read a file. One that gives no rows is refused, unless it has columns to be mapped."""
     name = mask_personal_numbers(clean_filename(filename))
     try:
-        source = documents.read(name, content)
+        source = documents.read_source(name, content)
         reading = read_source(source, context, kind, answers or {})
     except DomainError as error:
         return Reading(name, refusal=format_error(error))
@@ -88,4 +88,4 @@ def explain_no_rows(name: str, kind: Kind) -> str:
 def refuse_too_large(filename: str, size: int) -> Reading:
     """Build the failed result for a file that was too large to upload."""
     name = mask_personal_numbers(clean_filename(filename))
-    return Reading(name, refusal=format_error(documents.too_large(name, size)))
+    return Reading(name, refusal=format_error(documents.build_too_large_error(name, size)))

@@ -32,8 +32,8 @@ from app.kernel.core.errors import DomainError
 from app.kernel.database import counters
 from app.site.imports.domain import case_numbers, register, source
 from app.site.imports.domain.rows import ImportRow
-from app.site.imports.services.initiatives import MADE_UP
-from app.site.imports.services.kind import Kind, Made, Saving
+from app.site.imports.services.initiatives import GENERATED_HEADING_PREFIX
+from app.site.imports.services.kind import CreatedIds, Kind, SaveContext
 
 if TYPE_CHECKING:
     from app.association.register.models import Case
@@ -46,22 +46,27 @@ _DIRECTIONS = {
 }
 
 
-def _missing(session: Session, case: Case, row: ImportRow) -> list[ImportRow]:
+def _list_missing_records(session: Session, case: Case, row: ImportRow) -> list[ImportRow]:
     """Return the records that a case lacks.
 
     Raises:
         DomainError: on ``number``, when it has neither the heading nor any of the records.
     """
-    there = Counter(
-        (one.dated, source.key(one.content)) for one in cases.list_records(session, case.id)
+    existing_counts = Counter(
+        (stored_record.dated, source.comparison_key(stored_record.content))
+        for stored_record in cases.list_records(session, case.id)
     )
     missing = []
-    for one in row.of("record"):
-        there[same := (one["dated"], source.key(one["content"]))] -= 1
-        if there[same] < 0:
-            missing.append(one)
-    other = missing == row.of("record") and source.key(case.heading) != source.key(row["heading"])
-    if other and not initiatives.find_imported_application_id(
+    for record_row in row.list_children("record"):
+        existing_counts[
+            record_key := (record_row["dated"], source.comparison_key(record_row["content"]))
+        ] -= 1
+        if existing_counts[record_key] < 0:
+            missing.append(record_row)
+    is_other_case = missing == row.list_children("record") and source.comparison_key(
+        case.heading
+    ) != source.comparison_key(row["heading"])
+    if is_other_case and not initiatives.find_imported_application_id(
         session, case.id
     ):  # whose heading was made up here
         raise DomainError(
@@ -70,26 +75,29 @@ def _missing(session: Session, case: Case, row: ImportRow) -> list[ImportRow]:
     return missing
 
 
-def _same_case(session: Session, row: ImportRow) -> Case | None:
+def _find_matching_case(session: Session, row: ImportRow) -> Case | None:
     """Return the case with a row's number; 2025/2 is 2025-02 when it is about the same thing."""
     if case := cases.find_case(session, row["number"]):
         return case
-    alike = (
+    similar_cases = (
         case
-        for case in cases.find_cases(session, case_numbers.spellings(row["number"]))
-        if source.key(case.heading) == source.key(row["heading"]) or _is_made_up(session, case)
+        for case in cases.find_cases(
+            session, case_numbers.list_alternative_spellings(row["number"])
+        )
+        if source.comparison_key(case.heading) == source.comparison_key(row["heading"])
+        or _has_generated_heading(session, case)
     )
-    return next(alike, None)
+    return next(similar_cases, None)
 
 
-def _is_made_up(session: Session, case: Case) -> bool:
+def _has_generated_heading(session: Session, case: Case) -> bool:
     """Say whether a case was imported with an initiative and still has its generated heading."""
-    return case.heading.startswith(MADE_UP) and bool(
+    return case.heading.startswith(GENERATED_HEADING_PREFIX) and bool(
         initiatives.find_imported_application_id(session, case.id)
     )
 
 
-def _known(saving: Saving, row: ImportRow) -> str:
+def _describe_duplicate(saving: SaveContext, row: ImportRow) -> str:
     if row.group == "numbering":
         pattern = organisation.get_charter(saving.session).case_pattern
         if pattern not in (Charter().case_pattern, parse_typed_pattern(row["pattern"], "serial")):
@@ -107,24 +115,28 @@ def _known(saving: Saving, row: ImportRow) -> str:
             if format_pattern_for_display(pattern) == row["pattern"]
             else ""
         )
-    found = _same_case(saving.session, row)
-    if found is None or _missing(saving.session, found, row) or _renames(saving, found, row):
+    existing_case = _find_matching_case(saving.session, row)
+    if (
+        existing_case is None
+        or _list_missing_records(saving.session, existing_case, row)
+        or _replaces_generated_heading(saving, existing_case, row)
+    ):
         return ""
-    return f"Ärendet {found.number} finns redan i diariet."
+    return f"Ärendet {existing_case.number} finns redan i diariet."
 
 
-def _renames(saving: Saving, case: Case, row: ImportRow) -> bool:
-    return case.heading != row["heading"] and _is_made_up(saving.session, case)
+def _replaces_generated_heading(saving: SaveContext, case: Case, row: ImportRow) -> bool:
+    return case.heading != row["heading"] and _has_generated_heading(saving.session, case)
 
 
-def _save(saving: Saving, row: ImportRow) -> None:
+def _save_register_row(saving: SaveContext, row: ImportRow) -> None:
     session, actor = saving.session, saving.actor
     if row.group == "numbering":
         pattern = parse_typed_pattern(row["pattern"], "serial")
         charter = replace(organisation.get_charter(session), case_pattern=pattern)
         organisation_services.change_settings(session, actor=actor, charter=charter)
         return
-    if case := _same_case(session, row):
+    if case := _find_matching_case(session, row):
         _add_to_case(saving, case, row)
     else:
         (case,) = register_services.adopt_cases(session, actor=actor, cases=[_to_case(row)])
@@ -134,11 +146,11 @@ def _save(saving: Saving, row: ImportRow) -> None:
         register_services.mark_case(session, actor=actor, case_id=case.id, mark=mark)
 
 
-def _add_to_case(saving: Saving, case: Case, row: ImportRow) -> None:
+def _add_to_case(saving: SaveContext, case: Case, row: ImportRow) -> None:
     session, actor = saving.session, saving.actor
     if number := parse_foreign_number(row["number"], case.opened_on.year):
         counters.continue_from(session, build_counter_name(number.year), number.serial)
-    if _renames(saving, case, row):
+    if _replaces_generated_heading(saving, case, row):
         register_services.edit_case(
             session,
             actor=actor,
@@ -148,7 +160,7 @@ def _add_to_case(saving: Saving, case: Case, row: ImportRow) -> None:
             counterpart=row["counterpart"] or case.counterpart,
             responsible_id=case.responsible_id,
         )
-    for record in _missing(session, case, row):
+    for record in _list_missing_records(session, case, row):
         register_services.register_record(
             session, actor=actor, case_id=case.id, moved_in=True, **asdict(_to_facts(record))
         )
@@ -162,7 +174,7 @@ def _to_facts(record: ImportRow) -> RecordFacts:
 
 
 def _to_case(row: ImportRow) -> EarlierCase:
-    day = register.opened_on(row)
+    day = register.compute_opening_date(row)
     if day is None:
         raise DomainError("moving_in.case_undated", field="opened_on")
     return EarlierCase(
@@ -170,16 +182,16 @@ def _to_case(row: ImportRow) -> EarlierCase:
         row["heading"],
         day,
         row["counterpart"],
-        tuple(map(_to_facts, row.of("record"))),
+        tuple(map(_to_facts, row.list_children("record"))),
         is_closed=row["closed"],
         closed_on=row["closed_on"],
     )
 
 
-class NewCases:
+class NewCaseBatch:
     """Collects the cases that are plainly new, and saves them many at a time."""
 
-    def __init__(self, saving: Saving) -> None:
+    def __init__(self, saving: SaveContext) -> None:
         self._saving = saving
         self._numbers = set(cases.list_case_numbers(saving.session))
         self._waiting: list[EarlierCase] = []
@@ -191,7 +203,7 @@ class NewCases:
             DomainError: the row cannot be saved.
         """
         if row.group != "numbering":
-            spellings = [row["number"], *case_numbers.spellings(row["number"])]
+            spellings = [row["number"], *case_numbers.list_alternative_spellings(row["number"])]
             is_new = self._numbers.isdisjoint(spellings)
             self._numbers.add(row["number"])
             if is_new and not (row["confidential"] or row["provision"]):
@@ -210,8 +222,8 @@ class NewCases:
             register_services.adopt_cases(session, actor=actor, cases=waiting)
 
 
-def _take_back(session: Session, actor: Actor | None, made: Made) -> None:
-    if "setting" in made:  # Through the service, so that it is logged
+def _undo_import(session: Session, actor: Actor | None, created_ids: CreatedIds) -> None:
+    if "setting" in created_ids:  # Through the service, so that it is logged
         charter = replace(organisation.get_charter(session), case_pattern=Charter().case_pattern)
         organisation_services.change_settings(session, actor=actor, charter=charter)
 
@@ -221,10 +233,10 @@ KIND = Kind(
     label="Diarium",
     hint="En lista med diarienummer, ärendemening och datum, en rad för varje handling.",
     groups=register.GROUPS,
-    read=register.read,
+    read=register.read_register,
     as_json=register.as_json,
-    known=_known,
-    save=_save,
-    take_back=_take_back,
+    known=_describe_duplicate,
+    save=_save_register_row,
+    take_back=_undo_import,
     shown_at="registry.index",
 )

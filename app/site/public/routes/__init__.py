@@ -29,8 +29,8 @@ front = Blueprint("front", __name__)
 pages = Blueprint("decisions", __name__, url_prefix="/beslut")
 
 _OVERVIEW = "/oversikt"
-_LATEST = 6  # lines on the start page
-_MEETINGS = 4  # that they are taken from
+_START_PAGE_LINES = 6  # lines on the start page
+_START_PAGE_MEETINGS = 4  # that they are taken from
 _YEAR = "int(fixed_digits=4)"
 
 
@@ -41,11 +41,15 @@ def start() -> ViewResponse:
     if current_actor() is not None:
         return redirect(_OVERVIEW, 303)  # type: ignore[return-value]
     session, today = db.session(), clock.today()
-    minutes = public_minutes.list_published_minutes(session, today, limit=_MEETINGS)
-    since = min((one.meeting_on for one in minutes), default=date(today.year, 1, 1))
-    found = lines(session, today, minutes, queries.awards(session, since=since))
+    minutes = public_minutes.list_published_minutes(session, today, limit=_START_PAGE_MEETINGS)
+    since = min((published.meeting_on for published in minutes), default=date(today.year, 1, 1))
+    decision_lines = build_decision_lines(
+        session, today, minutes, queries.list_awards(session, since=since)
+    )
     return render_template(
-        "site/public/start.html", lines=found[:_LATEST], **_beside(session, today)
+        "site/public/start.html",
+        lines=decision_lines[:_START_PAGE_LINES],
+        **_build_sidebar_context(session, today),
     )
 
 
@@ -54,8 +58,8 @@ def start() -> ViewResponse:
 def index() -> ViewResponse:
     """Show what has been decided in the newest year that has anything to show."""
     session, today = db.session(), clock.today()
-    years = _years(session, today)
-    return _year(session, today, years, years)
+    years = _list_decision_years(session, today)
+    return _render_year_page(session, today, years, years)
 
 
 @pages.get(f"/<{_YEAR}:year>")
@@ -63,50 +67,50 @@ def index() -> ViewResponse:
 def of_year(year: int) -> ViewResponse:
     """Show what was decided in a year."""
     session, today = db.session(), clock.today()
-    years = _years(session, today)
+    years = _list_decision_years(session, today)
     if year not in years:
         raise NotFound
-    return _year(session, today, [year], years)
+    return _render_year_page(session, today, [year], years)
 
 
-def _years(session: Session, today: date) -> list[int]:
+def _list_decision_years(session: Session, today: date) -> list[int]:
     """Return the years with published minutes, and this one, where grants may be announced."""
     return sorted({today.year, *public_minutes.list_years(session, today)}, reverse=True)
 
 
-def _year(
-    session: Session, today: date, among: Sequence[int], years: Sequence[int]
+def _render_year_page(
+    session: Session, today: date, candidate_years: Sequence[int], years: Sequence[int]
 ) -> ViewResponse:
     """Render the first of the years that has decisions: in January, December's are appealable."""
-    for year in among:
+    for year in candidate_years:
         minutes = public_minutes.list_published_minutes(session, today, year=year)
-        awards = queries.awards(session, since=date(year, 1, 1), until=date(year, 12, 31))
+        awards = queries.list_awards(session, since=date(year, 1, 1), until=date(year, 12, 31))
         if minutes or awards:
             break
     return render_template(
         "site/public/index.html",
         year=year,
         years=years,
-        lines=lines(session, today, minutes, awards),
-        **_beside(session, today),
+        lines=build_decision_lines(session, today, minutes, awards),
+        **_build_sidebar_context(session, today),
     )
 
 
-def _beside(session: Session, today: date) -> dict[str, Any]:
+def _build_sidebar_context(session: Session, today: date) -> dict[str, Any]:
     """Build the sidebar: current notices, meetings, who may appeal, and subscription."""
     members = organisation.list_members(session, today)
     return {
         "notices": [
-            (one.title, url_for("notices.show", posting_id=one.id), one.appeal_until)
-            for one in notice_board.list_public_notices(session, today)
+            (notice.title, url_for("notices.show", posting_id=notice.id), notice.appeal_until)
+            for notice in notice_board.list_public_notices(session, today)
         ],
         "meetings": notice_board.list_coming_meetings(session, today),
         "members": members,
         "places": [
-            one.name
+            member.name
             for kind in (PartyType.MUNICIPALITY, PartyType.REGION)
-            for one in members
-            if one.party_type is kind
+            for member in members
+            if member.party_type is kind
         ],
         "by_mail": organisation.get_charter(session).decisions_by_mail,
         "register_on_web": organisation.get_charter(session).register_on_web,
@@ -118,233 +122,267 @@ def _beside(session: Session, today: date) -> dict[str, Any]:
 def show(day: date, place: str) -> ViewResponse:
     """Show one public decision with its awards and how and until when to appeal."""
     session, today = db.session(), clock.today()
-    rows = queries.awards(session, since=day, until=day)
+    rows = queries.list_awards(session, since=day, until=day)
     minutes = next(
         (
-            one
-            for one in public_minutes.list_published_minutes(session, today, day=day)
-            if one.meeting_on == day
+            published
+            for published in public_minutes.list_published_minutes(session, today, day=day)
+            if published.meeting_on == day
         ),
         None,
     )
     if minutes is not None:
-        return _published(session, minutes, place, rows)
-    for row in announced(rows, ends_of(session, {row.meeting_id for row in rows})):
-        if (row.meeting_on, domain.place_of(row.label)) == (day, place):
-            return _page(row, row.label, row.immediate, [row.award])
+        return _render_published_decision(session, minutes, place, rows)
+    for row in filter_announced_grants(
+        rows, map_appeal_periods(session, {row.meeting_id for row in rows})
+    ):
+        if (row.meeting_on, domain.format_paragraph_slug(row.label)) == (day, place):
+            return _render_decision_page(row, row.label, row.immediate, [row.award])
     # Unpublished: the minutes' own page says since when.
     if public_minutes.list_versions_on_day(session, day):
         return redirect(url_for("published.newest", year=day.year, day=day), 303)  # type: ignore[return-value]
     raise NotFound
 
 
-def _published(
+def _render_published_decision(
     session: Session, minutes: NewestRow, place: str, rows: Sequence[queries.AwardRow]
 ) -> ViewResponse:
     for paragraph in minutes.data["paragrafer"]:
-        if domain.place_of(paragraph["nummer"]) == place and paragraph["beslut"]:
+        if domain.format_paragraph_slug(paragraph["nummer"]) == place and paragraph["beslut"]:
             break
     else:
         raise NotFound
     corrected = public_minutes.list_corrected_since(
         session, minutes.minutes_version_id, minutes.published_at
     )
-    return _page(
+    return _render_decision_page(
         minutes,
         paragraph["nummer"],
         paragraph["tal"],
-        awards_in(minutes.meeting_id, paragraph, rows),
+        list_paragraph_awards(minutes.meeting_id, paragraph, rows),
         paragraph=paragraph,
-        corrected=next((at for number, at in corrected if number == paragraph["tal"]), None),
+        corrected_at=next((at for number, at in corrected if number == paragraph["tal"]), None),
     )
 
 
-def _page(
-    met: NewestRow | queries.AwardRow,
+def _render_decision_page(
+    meeting_row: NewestRow | queries.AwardRow,
     label: str,
     number: int | None,
     awards: Sequence[domain.Award],
     paragraph: dict[str, Any] | None = None,
-    corrected: datetime | None = None,
+    corrected_at: datetime | None = None,
 ) -> ViewResponse:
-    session, today, day = db.session(), clock.today(), met.meeting_on
-    ends = ends_of(session, [met.meeting_id])
-    period = period_of(ends, met.meeting_id, number)
-    whole = url_for("published.newest", year=day.year, day=day, _anchor=build_anchor(label))
+    session, today, day = db.session(), clock.today(), meeting_row.meeting_on
+    appeal_periods = map_appeal_periods(session, [meeting_row.meeting_id])
+    period = find_appeal_period(appeal_periods, meeting_row.meeting_id, number)
+    minutes_url = url_for("published.newest", year=day.year, day=day, _anchor=build_anchor(label))
     return render_template(
         "site/public/decision.html",
-        title=domain.title_of(paragraph["rubrik"] if paragraph else label, awards),
+        title=domain.format_decision_title(paragraph["rubrik"] if paragraph else label, awards),
         day=day,
-        body_name=met.body_name,
+        body_name=meeting_row.body_name,
         label=label,
         awards=awards,
         paragraph=paragraph,
         reasons=masking.list_mask_explanations({"paragrafer": [paragraph]}) if paragraph else (),
-        corrected=corrected,
-        minutes=whole if paragraph else "",
-        appeal=appeal_of(ends, met.meeting_id, number, today),
+        corrected=corrected_at,
+        minutes=minutes_url if paragraph else "",
+        appeal=describe_paragraph_appeal(appeal_periods, meeting_row.meeting_id, number, today),
         last_day=period.last_day if period else None,
         today=today,
         how=organisation.get_charter(session).how_to_appeal,
     )
 
 
-def read_at(session: Session, postings: Collection[int]) -> dict[int, PanelLink]:
+def map_notice_links(session: Session, posting_ids: Collection[int]) -> dict[int, PanelLink]:
     """Map each posting to the public link for its § or its whole minutes."""
-    rows = queries.noticed(session, postings, clock.today())
+    rows = queries.list_notice_subjects(session, posting_ids, clock.today())
     unpublished = [row.meeting_on for row in rows if row.immediate and not row.published]
-    granted = queries.awards(session, since=min(unpublished)) if unpublished else []
-    known = {(row.meeting_id, row.label) for row in granted if row.public_immediately}
-    found = {}
+    granted = queries.list_awards(session, since=min(unpublished)) if unpublished else []
+    announced_keys = {(row.meeting_id, row.label) for row in granted if row.public_immediately}
+    links_by_posting_id = {}
     for row in rows:
-        if row.immediate and (row.published or (row.meeting_id, row.paragraphs) in known):
-            found[row.posting_id] = PanelLink(
-                "Läs beslutet", address_of(row.meeting_on, row.paragraphs)
+        if row.immediate and (row.published or (row.meeting_id, row.paragraphs) in announced_keys):
+            links_by_posting_id[row.posting_id] = PanelLink(
+                "Läs beslutet", build_decision_url(row.meeting_on, row.paragraphs)
             )
         elif row.published:
-            address = url_for("published.newest", year=row.meeting_on.year, day=row.meeting_on)
-            found[row.posting_id] = PanelLink("Läs protokollet", address)
-    return found
+            url = url_for("published.newest", year=row.meeting_on.year, day=row.meeting_on)
+            links_by_posting_id[row.posting_id] = PanelLink("Läs protokollet", url)
+    return links_by_posting_id
 
 
-def decided_at(session: Session, posting_id: int) -> tuple[DecisionLine, ...]:
+def list_notice_decisions(session: Session, posting_id: int) -> tuple[DecisionLine, ...]:
     """Return the published decisions that a notice is about, a line each."""
     today = clock.today()
-    row = next(iter(queries.noticed(session, [posting_id], today)), None)
+    row = next(iter(queries.list_notice_subjects(session, [posting_id], today)), None)
     if row is None:
         return ()
     minutes = [
-        one
-        for one in public_minutes.list_published_minutes(session, today, day=row.meeting_on)
-        if one.meeting_id == row.meeting_id
+        published
+        for published in public_minutes.list_published_minutes(session, today, day=row.meeting_on)
+        if published.meeting_id == row.meeting_id
     ]
-    found = _lines_of(session, row.meeting_id, row.meeting_on, minutes)
-    immediate = address_of(row.meeting_on, row.paragraphs) if row.immediate else ""
-    return tuple(line for line in found if not immediate or line.href == immediate)
+    meeting_lines = _build_meeting_lines(session, row.meeting_id, row.meeting_on, minutes)
+    paragraph_url = build_decision_url(row.meeting_on, row.paragraphs) if row.immediate else ""
+    return tuple(line for line in meeting_lines if not paragraph_url or line.href == paragraph_url)
 
 
-def decided_in(session: Session, minutes: NewestRow) -> tuple[DecisionLine, ...]:
+def list_minutes_decisions(session: Session, minutes: NewestRow) -> tuple[DecisionLine, ...]:
     """Return the decisions in published minutes, a line each."""
-    return tuple(_lines_of(session, minutes.meeting_id, minutes.meeting_on, [minutes]))
+    return tuple(_build_meeting_lines(session, minutes.meeting_id, minutes.meeting_on, [minutes]))
 
 
-def _lines_of(
+def _build_meeting_lines(
     session: Session, meeting_id: int, day: date, minutes: Sequence[NewestRow]
 ) -> list[DecisionLine]:
     """Build the decision lines of one meeting, excluding others held the same day."""
-    awards = queries.awards(session, since=day, until=day)
-    own = [one for one in awards if one.meeting_id == meeting_id]
-    return lines(session, clock.today(), minutes, own)
+    awards = queries.list_awards(session, since=day, until=day)
+    meeting_awards = [award for award in awards if award.meeting_id == meeting_id]
+    return build_decision_lines(session, clock.today(), minutes, meeting_awards)
 
 
-def announced_grants(session: Session) -> list[DecisionLine]:
+def list_announced_grants(session: Session) -> list[DecisionLine]:
     """List the last year's grants that are announced but not in published minutes."""
     today = clock.today()
-    return lines(session, today, (), queries.awards(session, since=today - timedelta(days=366)))
+    return build_decision_lines(
+        session, today, (), queries.list_awards(session, since=today - timedelta(days=366))
+    )
 
 
-def granted_pages(session: Session, cited: Collection[DecisionCited]) -> dict[DecisionCited, str]:
+def map_announced_grant_urls(
+    session: Session, cited: Collection[DecisionCited]
+) -> dict[DecisionCited, str]:
     """Map cited grants whose minutes are not yet published to their public URLs."""
-    rows = queries.awards(session, records={one.record_id for one in cited}) if cited else []
-    ends = ends_of(session, {row.meeting_id for row in rows})
+    rows = (
+        queries.list_awards(session, record_ids={citation.record_id for citation in cited})
+        if cited
+        else []
+    )
+    appeal_periods = map_appeal_periods(session, {row.meeting_id for row in rows})
     return {
-        key: address_of(row.meeting_on, row.label)
-        for row in announced(rows, ends)
+        key: build_decision_url(row.meeting_on, row.label)
+        for row in filter_announced_grants(rows, appeal_periods)
         if (key := DecisionCited(row.record_id, row.label)) in cited
     }
 
 
-Ends = Mapping[tuple[int, int | None], AppealPeriod]
+AppealPeriods = Mapping[tuple[int, int | None], AppealPeriod]
 
 
-def ends_of(session: Session, meetings: Collection[int]) -> Ends:
+def map_appeal_periods(session: Session, meeting_ids: Collection[int]) -> AppealPeriods:
     """Map (meeting id, number of an immediately attested § or None) to its appeal period."""
-    rows = notice_board.list_public_appeal_periods(session, meetings)
+    rows = notice_board.list_public_appeal_periods(session, meeting_ids)
     return {(row.meeting_id, row.number): row.period for row in rows}
 
 
-def period_of(ends: Ends, meeting_id: int, number: int | None) -> AppealPeriod | None:
+def find_appeal_period(
+    appeal_periods: AppealPeriods, meeting_id: int, number: int | None
+) -> AppealPeriod | None:
     """Find a §'s appeal period; its own notice takes precedence over that of the minutes."""
-    return ends.get((meeting_id, number), ends.get((meeting_id, None)))
+    return appeal_periods.get((meeting_id, number), appeal_periods.get((meeting_id, None)))
 
 
-def appeal_of(ends: Ends, meeting_id: int, number: int | None, today: date) -> domain.Appeal:
+def describe_paragraph_appeal(
+    appeal_periods: AppealPeriods, meeting_id: int, number: int | None, today: date
+) -> domain.Appeal:
     """Return until when a § can be appealed, in words."""
-    period = period_of(ends, meeting_id, number)
-    written = ui.day_and_month(period.last_day if period else None)
-    return domain.appeal(period, today, written=written)
+    period = find_appeal_period(appeal_periods, meeting_id, number)
+    last_day_text = ui.day_and_month(period.last_day if period else None)
+    return domain.describe_appeal(period, today, last_day_text=last_day_text)
 
 
-def announced(rows: Iterable[queries.AwardRow], ends: Ends) -> list[queries.AwardRow]:
+def filter_announced_grants(
+    rows: Iterable[queries.AwardRow], appeal_periods: AppealPeriods
+) -> list[queries.AwardRow]:
     """Return the grants whose notice has gone up before any minutes were published."""
     return [
-        row for row in rows if row.public_immediately and (row.meeting_id, row.immediate) in ends
+        row
+        for row in rows
+        if row.public_immediately and (row.meeting_id, row.immediate) in appeal_periods
     ]
 
 
-def lines(
+def build_decision_lines(
     session: Session, today: date, minutes: Sequence[NewestRow], awards: Sequence[queries.AwardRow]
 ) -> list[DecisionLine]:
     """Return a line for each decision, the latest meeting first and then in the order of the §§."""
-    meetings = {one.meeting_id for one in minutes} | {one.meeting_id for one in awards}
-    ends = ends_of(session, meetings)
-    found = [
+    meeting_ids = {published.meeting_id for published in minutes} | {
+        award.meeting_id for award in awards
+    }
+    appeal_periods = map_appeal_periods(session, meeting_ids)
+    sortable_lines = [
         (
             decision.minutes.meeting_on,
             decision.minutes.meeting_id,
             decision.paragraph["tal"],
-            _line(decision, awards, ends, today),
+            _build_decision_line(decision, awards, appeal_periods, today),
         )
         for decision in public_minutes.list_decisions(session, minutes)
     ]
-    found += [
-        (row.meeting_on, row.meeting_id, row.immediate or 0, _granted(row, ends, today))
-        for row in announced(awards, ends)
+    sortable_lines += [
+        (
+            row.meeting_on,
+            row.meeting_id,
+            row.immediate or 0,
+            _build_grant_line(row, appeal_periods, today),
+        )
+        for row in filter_announced_grants(awards, appeal_periods)
     ]
-    found.sort(key=lambda one: (-one[0].toordinal(), -one[1], one[2]))
-    return [line for *_, line in found]
+    sortable_lines.sort(key=lambda entry: (-entry[0].toordinal(), -entry[1], entry[2]))
+    return [line for *_, line in sortable_lines]
 
 
-def _line(
-    decision: PublishedDecision, awards: Iterable[queries.AwardRow], ends: Ends, today: date
+def _build_decision_line(
+    decision: PublishedDecision,
+    awards: Iterable[queries.AwardRow],
+    appeal_periods: AppealPeriods,
+    today: date,
 ) -> DecisionLine:
-    minutes, paragraph, decided = decision
-    own = awards_in(minutes.meeting_id, paragraph, awards)
-    corrected = "Paragrafen har rättats, läs rättelsen. " if paragraph.get("rattelser") else ""
+    minutes, paragraph, clauses = decision
+    paragraph_awards = list_paragraph_awards(minutes.meeting_id, paragraph, awards)
+    correction_note = (
+        "Paragrafen har rättats, läs rättelsen. " if paragraph.get("rattelser") else ""
+    )
     return DecisionLine(
-        when=_when(minutes.meeting_on, paragraph["nummer"], today),
-        text=domain.title_of(paragraph["rubrik"], own),
-        href=address_of(minutes.meeting_on, paragraph["nummer"]),
-        note=corrected + domain.note_of(decided, own),
-        **appeal_of(ends, minutes.meeting_id, paragraph["tal"], today)._asdict(),
+        when=_format_date_and_label(minutes.meeting_on, paragraph["nummer"], today),
+        text=domain.format_decision_title(paragraph["rubrik"], paragraph_awards),
+        href=build_decision_url(minutes.meeting_on, paragraph["nummer"]),
+        note=correction_note + domain.format_decision_note(clauses, paragraph_awards),
+        **describe_paragraph_appeal(
+            appeal_periods, minutes.meeting_id, paragraph["tal"], today
+        )._asdict(),
     )
 
 
-def awards_in(
+def list_paragraph_awards(
     meeting_id: int, paragraph: dict[str, Any], rows: Iterable[queries.AwardRow]
 ) -> list[domain.Award]:
     """List the awards of a published §, limited to what the § itself discloses."""
-    here = (meeting_id, paragraph["nummer"])
-    return domain.awards_in(
-        paragraph, [row.award for row in rows if (row.meeting_id, row.label) == here]
+    paragraph_key = (meeting_id, paragraph["nummer"])
+    return domain.filter_disclosed_awards(
+        paragraph, [row.award for row in rows if (row.meeting_id, row.label) == paragraph_key]
     )
 
 
-def _granted(row: queries.AwardRow, ends: Ends, today: date) -> DecisionLine:
+def _build_grant_line(
+    row: queries.AwardRow, appeal_periods: AppealPeriods, today: date
+) -> DecisionLine:
     return DecisionLine(
-        when=_when(row.meeting_on, row.label, today),
+        when=_format_date_and_label(row.meeting_on, row.label, today),
         text=row.award.headline,
-        href=address_of(row.meeting_on, row.label),
-        note=domain.note_of((), [row.award]),
-        **appeal_of(ends, row.meeting_id, row.immediate, today)._asdict(),
+        href=build_decision_url(row.meeting_on, row.label),
+        note=domain.format_decision_note((), [row.award]),
+        **describe_paragraph_appeal(appeal_periods, row.meeting_id, row.immediate, today)._asdict(),
     )
 
 
-def _when(day: date, label: str, today: date) -> str:
+def _format_date_and_label(day: date, label: str, today: date) -> str:
     """Return "18 dec § 62", with the year when it is another."""
     year = f" {day.year}" if day.year != today.year else ""
     return f"{ui.day_and_month(day)}{year} {label}"
 
 
-def address_of(day: date, label: str) -> str:
-    return url_for("decisions.show", day=day, place=domain.place_of(label))
+def build_decision_url(day: date, label: str) -> str:
+    return url_for("decisions.show", day=day, place=domain.format_paragraph_slug(label))

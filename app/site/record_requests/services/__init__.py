@@ -27,7 +27,7 @@ from app.site.record_requests.models import RecordRequest, RequestedRecord
 if TYPE_CHECKING:
     from app.documents.files.models import FileVersion
 
-log = audit_log.Recorder("record_request")
+record_audit = audit_log.Recorder("record_request")
 
 
 def receive_request(
@@ -42,7 +42,7 @@ def receive_request(
     uploads: Sequence[Upload] = (),
 ) -> RecordRequest:
     """Open a case for a request. Neither name nor purpose is needed (TF 2 kap. 18 §)."""
-    domain.check_day(received_on, field="received_on", today=clock.today())
+    domain.require_valid_day(received_on, field="received_on", today=clock.today())
     case = register.open_case(
         session, actor=actor, heading=domain.HEADING, responsible_id=actor.person_id
     )
@@ -76,10 +76,10 @@ def add_records(
     session: Session, *, actor: Actor, request_id: int, record_ids: Collection[int]
 ) -> None:
     request = queries.get_request(session, request_id, lock=True)
-    for record in queries.list_unlisted(session, request.id, record_ids):
+    for record in queries.list_unlisted_records(session, request.id, record_ids):
         session.add(RequestedRecord(request_id=request.id, record_id=record.id))
         sentence = f"lade till handling {record.number} i begäran"
-        log(session, actor, request.case, "add_record", sentence)
+        record_audit(session, actor, request.case, "add_record", sentence)
 
 
 def remove_record(session: Session, *, actor: Actor, request_id: int, record_id: int) -> None:
@@ -91,7 +91,7 @@ def remove_record(session: Session, *, actor: Actor, request_id: int, record_id:
             link = {"request_id": request.id, "record_id": record_id}
             session.execute(delete(RequestedRecord).filter_by(**link))
             sentence = f"tog bort handling {record.number} ur begäran"
-            log(session, actor, request.case, "remove_record", sentence)
+            record_audit(session, actor, request.case, "remove_record", sentence)
 
 
 def withdraw_request(session: Session, *, actor: Actor, request_id: int) -> None:
@@ -101,8 +101,8 @@ def withdraw_request(session: Session, *, actor: Actor, request_id: int) -> None
         raise DomainError("record_request.nothing_waiting")
     request.outcome = request.outcome or Outcome.WITHDRAWN
     request.decision_asked_on = None
-    log(session, actor, request.case, "withdraw", "registrerade att begäran är återtagen")
-    update_case(session, actor, request)
+    record_audit(session, actor, request.case, "withdraw", "registrerade att begäran är återtagen")
+    sync_case_state(session, actor, request)
 
 
 def forget_request(session: Session, record_id: int) -> Sequence[outbox.OutboxMessage]:
@@ -153,10 +153,10 @@ def register_in_case(
         file_version_ids=[file.id for file in attached],
         is_public=True,
     )
-    update_case(session, actor, request)
+    sync_case_state(session, actor, request)
 
 
-def update_case(session: Session, actor: Actor, request: RecordRequest) -> None:
+def sync_case_state(session: Session, actor: Actor, request: RecordRequest) -> None:
     """Keep the case open exactly while the request waits for something."""
     is_open = request.case.state is CaseState.OPEN
     if request.steps and not is_open:

@@ -66,12 +66,12 @@ def answer_request(
     listed_ids = frozenset(record.id for record in listed)
     if not answer.record_ids <= listed_ids:
         raise NotFound
-    domain.check_answer(answer, listed_ids=listed_ids, has_uploads=bool(uploads))
-    given = [record for record in listed if record.id in answer.record_ids]
+    domain.require_consistent_answer(answer, listed_ids=listed_ids, has_uploads=bool(uploads))
+    released_records = [record for record in listed if record.id in answer.record_ids]
     findings: list[SensitiveFinding] = []
     if answer.delivery is Delivery.EMAIL:
-        _check_attachments(given, uploads)
-        findings = list(_scan_email(request, answer, given, uploads))
+        _require_sendable_attachments(released_records, uploads)
+        findings = list(_scan_email(request, answer, released_records, uploads))
         screening.approve_findings(session, actor=actor, findings=findings, reason=release_reason)
         if unapproved := screening_queries.list_unapproved_findings(session, findings):
             names = "; ".join(finding.description for finding in unapproved)
@@ -88,7 +88,7 @@ def answer_request(
         .where(RequestedRecord.record_id.in_(answer.record_ids))
         .values(given_on=request.answered_on)
     )
-    numbers = [record.number for record in given]
+    numbers = [record.number for record in released_records]
     email = documents.build_answer(session, request, answer, numbers)
     copies = services.store_uploads(session, actor, uploads)
     letter = files.store(
@@ -101,7 +101,7 @@ def answer_request(
         content=documents.format_answer(session, email).encode("utf-8-sig"),
     )
     label = domain.OUTCOME_LABELS[answer.outcome].lower()
-    whole = [file for record in given for file in list_files(record)]
+    released_files = [file for record in released_records for file in list_files(record)]
     facts = {
         "outcome": answer.outcome,
         "delivery": answer.delivery,
@@ -109,32 +109,39 @@ def answer_request(
         # The reason for e-mailing is erased with any of these records and files.
         "approval_ids": screening_queries.list_approval_ids(session, findings),
         "record_ids": [request.record_id, *sorted(answer.record_ids)],
-        "file_version_ids": [file.id for file in (letter, *copies, *whole)],
+        "file_version_ids": [file.id for file in (letter, *copies, *released_files)],
     }
-    services.log(session, actor, request.case, "answer", f"besvarade begäran: {label}", **facts)
+    services.record_audit(
+        session, actor, request.case, "answer", f"besvarade begäran: {label}", **facts
+    )
     services.register_in_case(
         session, actor, request, RecordDirection.OUT, _HEADING, attached=[letter, *copies]
     )
     if answer.delivery is Delivery.EMAIL:
-        services.send_email(session, request, email, [*whole, *copies])
+        services.send_email(session, request, email, [*released_files, *copies])
 
 
-def _check_attachments(given: Sequence[Record], uploads: Sequence[Upload]) -> None:
-    on_paper = [record for record in given if not list_files(record)]
+def _require_sendable_attachments(
+    released_records: Sequence[Record], uploads: Sequence[Upload]
+) -> None:
+    on_paper = [record for record in released_records if not list_files(record)]
     if on_paper and not uploads:
         raise DomainError("record_request.no_file", field="file", number=on_paper[0].number)
-    size = sum(file.size for record in given for file in list_files(record))
+    size = sum(file.size for record in released_records for file in list_files(record))
     if size + sum(len(upload.content) for upload in uploads) > domain.MAX_ATTACHED_MB * 1024**2:
         raise DomainError("record_request.too_large", field="delivery")
 
 
 def _scan_email(
-    request: RecordRequest, answer: Answer, given: Sequence[Record], uploads: Sequence[Upload]
+    request: RecordRequest,
+    answer: Answer,
+    released_records: Sequence[Record],
+    uploads: Sequence[Upload],
 ) -> Iterator[SensitiveFinding]:
     """Scan the answer for sensitive content; an approval holds for this request and address."""
     from app.documents.screening.services.scanning import scan_file  # noqa: PLC0415 -- as above
 
-    findings = [finding for record in given for finding in list_findings(record)]
+    findings = [finding for record in released_records for finding in list_findings(record)]
     findings += sensitive.scan_text(answer.message, place="message", where="Meddelandet")
     for number, upload in enumerate(uploads, start=1):
         sha256 = hashlib.sha256(upload.content).hexdigest()

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 _HEADING = "Beslut om utlämnande av allmän handling"
 
 
-def _get_withheld(session: Session, request_id: int) -> tuple[RecordRequest, Outcome]:
+def _get_refused_request(session: Session, request_id: int) -> tuple[RecordRequest, Outcome]:
     request = queries.get_request(session, request_id, lock=True)
     if request.outcome is None or not request.outcome.withholds:
         raise DomainError("record_request.nothing_withheld")
@@ -34,7 +34,7 @@ def _get_withheld(session: Session, request_id: int) -> tuple[RecordRequest, Out
 
 def ask_for_decision(session: Session, *, actor: Actor, request_id: int) -> None:
     """Record that the requester wants a written decision, which is a task until it is sent."""
-    request, _ = _get_withheld(session, request_id)
+    request, _ = _get_refused_request(session, request_id)
     if request.decision_asked_on is None:
         request.decision_asked_on = clock.today()
         content = "Begäran om skriftligt beslut"
@@ -51,9 +51,11 @@ def decide_by_delegation(
     ground: str,
 ) -> str:
     """Register a refusal as a delegated decision, and return its key for ``send_decision``."""
-    request, outcome = _get_withheld(session, request_id)
+    request, outcome = _get_refused_request(session, request_id)
     today = clock.today()
-    domain.check_day(decided_on, field="decided_on", today=today, earliest=request.received_on)
+    domain.require_valid_day(
+        decided_on, field="decided_on", today=today, earliest=request.received_on
+    )
     decision = delegated.register_decision(
         session,
         actor=actor,
@@ -61,7 +63,7 @@ def decide_by_delegation(
         decided_on=decided_on,
         decided_by_id=decided_by_id,
         heading=f"{domain.HEADING}, dnr {request.case.number}",
-        clauses=[domain.word_refusal(outcome)],
+        clauses=[domain.format_refusal_clause(outcome)],
         ground=ground,
         case_id=request.case_id,
     )
@@ -81,8 +83,8 @@ def send_decision(
     email: str = "",
 ) -> None:
     """Write a decision of the case in Word, with reasons and how to appeal, and register it."""
-    request, _ = _get_withheld(session, request_id)
-    domain.check_delivery(delivery, email)
+    request, _ = _get_refused_request(session, request_id)
+    domain.require_email_for_delivery(delivery, email)
     decision = _get_decision(session, request, decision_key)
     request.decision_asked_on, request.decided_on = None, decision.decided_on
     request.provision, request.court, request.email = provision, court, email
@@ -95,7 +97,7 @@ def send_decision(
         filename=f"Beslut {request.case.number.replace('/', '-')}.docx",
     )
     sentence = "expedierade beslutet om utlämnande"
-    services.log(session, actor, request.case, "decide", sentence, delivery=delivery)
+    services.record_audit(session, actor, request.case, "decide", sentence, delivery=delivery)
     services.register_in_case(
         session, actor, request, RecordDirection.OUT, _HEADING, attached=[document]
     )
@@ -126,7 +128,9 @@ def receive_appeal(
     if request.appealed_on is not None:
         raise DomainError("record_request.appeal_waiting")
     today = clock.today()
-    domain.check_day(received_on, field="received_on", today=today, earliest=request.decided_on)
+    domain.require_valid_day(
+        received_on, field="received_on", today=today, earliest=request.decided_on
+    )
     request.appealed_on, request.appeal_result = received_on, None
     attached = services.store_uploads(session, actor, uploads)
     services.register_in_case(

@@ -8,7 +8,7 @@ from app.kernel.core.actor import is_auditor, is_office, permission
 from app.kernel.core.errors import DomainError
 from app.site.retention.domain.kinds import DISPOSABLE_KINDS, Disposable, Disposal, RecordKind
 
-MOST_YEARS = 100
+MAX_YEARS = 100
 
 SENTENCES = {
     "retention.years_out_of_range": "Ange ett antal år från {least} till {most}.",
@@ -43,21 +43,21 @@ class DueItem(NamedTuple):
     note: str = ""
 
 
-def check_term(key: Disposable, term: Term, *, today: date) -> None:
-    least = DISPOSABLE_KINDS[key][1].least_years
-    if not least <= term.years <= MOST_YEARS:
+def require_valid_term(key: Disposable, term: Term, *, today: date) -> None:
+    min_years = DISPOSABLE_KINDS[key][1].least_years
+    if not min_years <= term.years <= MAX_YEARS:
         code = "retention.years_out_of_range"
-        raise DomainError(code, field="years", least=least, most=MOST_YEARS)
+        raise DomainError(code, field="years", least=min_years, most=MAX_YEARS)
     if term.decided_on > today:
         raise DomainError("retention.decided_in_future", field="decided_on", day=term.decided_on)
 
 
-def first_kept_day(years: int, today: date) -> date:
+def compute_first_kept_day(years: int, today: date) -> date:
     """Return the cutoff: anything older has been kept ``years`` full calendar years."""
     return date(today.year - years, 1, 1)
 
 
-def word_years(disposal: Disposal, years: int) -> str:
+def describe_years(disposal: Disposal, years: int) -> str:
     return f"Gallras {years} år efter utgången av året för {disposal.start}"
 
 
@@ -65,18 +65,18 @@ def find_term(kind: RecordKind, terms: Terms) -> Term | None:
     return terms.get(kind.disposal.key) if kind.disposal else None
 
 
-def word_term(kind: RecordKind, terms: Terms) -> str:
+def describe_term(kind: RecordKind, terms: Terms) -> str:
     """Describe the retention term in force for a kind; a proposed term is not in force."""
     term = find_term(kind, terms)
-    return word_years(kind.disposal, term.years) if kind.disposal and term else kind.fixed_term
+    return describe_years(kind.disposal, term.years) if kind.disposal and term else kind.fixed_term
 
 
-def word_plan_line(kind: RecordKind, terms: Terms) -> tuple[str, str]:
+def describe_plan_line(kind: RecordKind, terms: Terms) -> tuple[str, str]:
     """Return a kind's term in the plan, and its decision or why it has none."""
     if term := find_term(kind, terms):
-        return word_term(kind, terms), term.citation
+        return describe_term(kind, terms), term.citation
     if kind.disposal and kind.disposal.proposed_years:
-        return word_years(kind.disposal, kind.disposal.proposed_years), "Förslag"
+        return describe_years(kind.disposal, kind.disposal.proposed_years), "Förslag"
     return kind.fixed_term, "Gäller redan"
 
 

@@ -21,7 +21,7 @@ from app.meetings.agenda.models import Meeting, Summons
 from app.site.erasure import queries as erasure
 from app.site.erasure.queries.protection import is_recent_bookkeeping, list_referring_columns
 from app.site.record_requests.models import RecordRequest
-from app.site.retention.domain import DueItem, Term, first_kept_day
+from app.site.retention.domain import DueItem, Term, compute_first_kept_day
 from app.site.retention.domain.kinds import Disposable
 from app.site.retention.queries.unsent import list_idle_drafts
 
@@ -31,13 +31,13 @@ _IS_UNFINISHED = PaymentRequest.state.in_(
 )
 
 
-def list_due(session: Session, key: Disposable, term: Term) -> list[DueItem]:
+def list_due_items(session: Session, key: Disposable, term: Term) -> list[DueItem]:
     """List the oldest items that are due for disposal, at most ``MAX_ITEMS``."""
-    before = first_kept_day(term.years, clock.today())
-    return list(islice(_FINDERS[key](session, before), MAX_ITEMS))
+    cutoff = compute_first_kept_day(term.years, clock.today())
+    return list(islice(_FINDERS[key](session, cutoff), MAX_ITEMS))
 
 
-def _to_moment(day: date) -> datetime:
+def _start_of_day(day: date) -> datetime:
     return datetime.combine(day, time(), clock.STOCKHOLM)
 
 
@@ -81,8 +81,8 @@ def get_summons_file_id(session: Session, record_id: int) -> int:
 
 
 def _find_summonses(session: Session, before: date) -> Iterator[DueItem]:
-    held = _select_summons_files().join(Meeting, Meeting.id == Summons.meeting_id)
-    file_ids = dict(session.execute(held.where(Meeting.held_on < before)).all())
+    summons_files = _select_summons_files().join(Meeting, Meeting.id == Summons.meeting_id)
+    file_ids = dict(session.execute(summons_files.where(Meeting.held_on < before)).all())
     for record in _list_records(session, Record.id.in_(file_ids)):
         if erasure.plan_file_erasure(session, record.case, file_ids[record.id]).protection is None:
             yield _to_item(record)
@@ -100,9 +100,9 @@ def _find_payments(session: Session, before: date) -> Iterator[DueItem]:
     return _find_erasable(session, Record.id.in_(holders), Record.dated < before)
 
 
-def _has_ended(before: date) -> ColumnElement[bool]:
-    later = select(Record.case_id).where(Record.dated >= before).correlate(None)
-    return (Case.state == CaseState.CLOSED) & Case.id.not_in(later)
+def _is_case_ended_before(before: date) -> ColumnElement[bool]:
+    active_case_ids = select(Record.case_id).where(Record.dated >= before).correlate(None)
+    return (Case.state == CaseState.CLOSED) & Case.id.not_in(active_case_ids)
 
 
 def _find_other_cases(session: Session, before: date) -> Iterator[DueItem]:
@@ -112,12 +112,12 @@ def _find_other_cases(session: Session, before: date) -> Iterator[DueItem]:
         for column in list_referring_columns(Case)
         if column.table is not Record.__table__
     ]
-    return _find_erasable(session, _has_ended(before), *unreferenced)
+    return _find_erasable(session, _is_case_ended_before(before), *unreferenced)
 
 
 def _find_requests(session: Session, before: date) -> Iterator[DueItem]:
     undecided = select(RecordRequest.case_id).where(RecordRequest.decided_on.is_(None))
-    return _find_erasable(session, _has_ended(before), Case.id.in_(undecided))
+    return _find_erasable(session, _is_case_ended_before(before), Case.id.in_(undecided))
 
 
 def _is_finished_email() -> ColumnElement[bool]:
@@ -126,14 +126,14 @@ def _is_finished_email() -> ColumnElement[bool]:
 
 
 def list_emails(session: Session, year: int) -> Sequence[OutboxMessage]:
-    start, end = _to_moment(date(year, 1, 1)), _to_moment(date(year + 1, 1, 1))
+    start, end = _start_of_day(date(year, 1, 1)), _start_of_day(date(year + 1, 1, 1))
     in_year = (OutboxMessage.created_at >= start) & (OutboxMessage.created_at < end)
     return session.scalars(select(OutboxMessage).where(_is_finished_email(), in_year)).all()
 
 
 def _find_emails(session: Session, before: date) -> Iterator[DueItem]:
     statement = select(OutboxMessage.created_at).where(
-        _is_finished_email(), OutboxMessage.created_at < _to_moment(before)
+        _is_finished_email(), OutboxMessage.created_at < _start_of_day(before)
     )
     counts = Counter(clock.local_date(moment).year for moment in session.scalars(statement))
     for year, count in sorted(counts.items()):
@@ -142,9 +142,9 @@ def _find_emails(session: Session, before: date) -> Iterator[DueItem]:
 
 def _find_drafts(session: Session, before: date) -> Iterator[DueItem]:
     """Yield idle application drafts, named by number since the office may not read them."""
-    for draft in list_idle_drafts(session, _to_moment(before)):
-        begun = clock.local_date(draft.created_at).isoformat()
-        yield DueItem(draft.id, f"Utkast nr {draft.id}", f"Påbörjat {begun}")
+    for draft in list_idle_drafts(session, _start_of_day(before)):
+        started_on = clock.local_date(draft.created_at).isoformat()
+        yield DueItem(draft.id, f"Utkast nr {draft.id}", f"Påbörjat {started_on}")
 
 
 _FINDERS: dict[Disposable, Callable[[Session, date], Iterator[DueItem]]] = {

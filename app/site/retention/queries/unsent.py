@@ -85,14 +85,18 @@ def _has_value(answer: object) -> bool:
     return any(map(_has_value, answer)) if isinstance(answer, list) else bool(answer)
 
 
-def _is_empty(session: Session, draft: Application, person_id: int) -> bool:
-    own = {"application_id": draft.id}
-    others = select(Collaborator.id).filter_by(**own).where(Collaborator.person_id != person_id)
+def _is_draft_empty(session: Session, draft: Application, person_id: int) -> bool:
+    draft_filter = {"application_id": draft.id}
+    other_collaborators = (
+        select(Collaborator.id).filter_by(**draft_filter).where(Collaborator.person_id != person_id)
+    )
     return not (
-        _has_value(list(session.scalars(select(ApplicationSection.content).filter_by(**own))))
-        or session.scalar(select(ApplicationFile.id).filter_by(**own, removed_at=None))
-        or session.scalar(select(SectionComment.id).filter_by(**own))
-        or session.scalar(others)
+        _has_value(
+            list(session.scalars(select(ApplicationSection.content).filter_by(**draft_filter)))
+        )
+        or session.scalar(select(ApplicationFile.id).filter_by(**draft_filter, removed_at=None))
+        or session.scalar(select(SectionComment.id).filter_by(**draft_filter))
+        or session.scalar(other_collaborators)
     )
 
 
@@ -110,14 +114,16 @@ def list_unused_logins(session: Session, before: datetime) -> list[UnusedLogin]:
         .order_by(User.id)
     )
     users = session.scalars(statement).all()
-    idle = {draft.id: draft for draft in list_idle_drafts(session, before)} if users else {}
+    idle_drafts = {draft.id: draft for draft in list_idle_drafts(session, before)} if users else {}
     logins = []
     for user in users:
-        joined = select(Collaborator.application_id).filter_by(person_id=user.person_id)
-        ids = set(session.scalars(joined))
-        if ids <= idle.keys() and not _has_acted_elsewhere(session, user, ids):
-            drafts = [idle[draft_id] for draft_id in sorted(ids)]
-            if all(_is_empty(session, draft, user.person_id) for draft in drafts):
+        collaborations = select(Collaborator.application_id).filter_by(person_id=user.person_id)
+        application_ids = set(session.scalars(collaborations))
+        if application_ids <= idle_drafts.keys() and not _has_acted_elsewhere(
+            session, user, application_ids
+        ):
+            drafts = [idle_drafts[draft_id] for draft_id in sorted(application_ids)]
+            if all(_is_draft_empty(session, draft, user.person_id) for draft in drafts):
                 logins.append(UnusedLogin(user, drafts))
     return logins
 
@@ -138,16 +144,16 @@ def list_seats(session: Session, user: User) -> Sequence[Seat]:
     return session.scalars(select(Seat).filter_by(person_id=user.person_id)).all()
 
 
-def list_entries_by(session: Session, user: User) -> Sequence[AuditEntry]:
+def list_log_entries_by(session: Session, user: User) -> Sequence[AuditEntry]:
     return session.scalars(select(AuditEntry).filter_by(user_id=user.id)).all()
 
 
 def list_account_emails(session: Session, user: User) -> Sequence[OutboxMessage]:
     """List the e-mails about a login: its invitations, and notices of password and factors."""
     invitations = select(Invitation.id).filter_by(user_id=user.id)
-    about, about_id = OutboxMessage.subject_type, OutboxMessage.subject_id
+    subject_type, subject_id = OutboxMessage.subject_type, OutboxMessage.subject_id
     statement = select(OutboxMessage).where(
-        ((about == User.__tablename__) & (about_id == user.id))
-        | ((about == Invitation.__tablename__) & about_id.in_(invitations))
+        ((subject_type == User.__tablename__) & (subject_id == user.id))
+        | ((subject_type == Invitation.__tablename__) & subject_id.in_(invitations))
     )
     return session.scalars(statement).all()

@@ -13,7 +13,7 @@ from app.site.retention.domain import Term
 from app.site.retention.domain.kinds import DISPOSABLE_KINDS, Disposable
 from app.site.retention.models import RetentionTerm
 
-log = audit_log.Recorder("retention")
+record_audit = audit_log.Recorder("retention")
 
 
 def _find_row(session: Session, key: Disposable) -> RetentionTerm | None:
@@ -22,7 +22,7 @@ def _find_row(session: Session, key: Disposable) -> RetentionTerm | None:
 
 def set_term(session: Session, *, actor: Actor, key: Disposable, term: Term) -> None:
     """Record a decided term (rule O7). Nothing goes until a person confirms it."""
-    domain.check_term(key, term, today=clock.today())
+    domain.require_valid_term(key, term, today=clock.today())
     if not term.decision.strip():
         raise DomainError("erasure.reference_missing", field="decision")
     if personal_number_spans(term.decision):
@@ -34,7 +34,7 @@ def set_term(session: Session, *, actor: Actor, key: Disposable, term: Term) -> 
     association.disposal_review_year = clock.today().year
     name = DISPOSABLE_KINDS[key][0].name.lower()
     sentence = f"registrerade gallringsfristen {term.years} år för {name} ({term.citation})"
-    log(session, actor, association, "set_term", sentence, kind=key)
+    record_audit(session, actor, association, "set_term", sentence, kind=key)
 
 
 def remove_term(session: Session, *, actor: Actor, key: Disposable) -> None:
@@ -44,7 +44,7 @@ def remove_term(session: Session, *, actor: Actor, key: Disposable) -> None:
         association = organisation.get_association(session)
         if not queries.list_term_rows(session):
             association.disposal_review_year = None
-        log(session, actor, association, "remove_term", sentence, kind=key)
+        record_audit(session, actor, association, "remove_term", sentence, kind=key)
 
 
 def finish_review(session: Session, *, actor: Actor) -> None:
@@ -53,4 +53,4 @@ def finish_review(session: Session, *, actor: Actor) -> None:
     if queries.is_review_due(session, year):
         association = organisation.get_association(session)
         association.disposal_review_year = year + 1
-        log(session, actor, association, "review", f"avslutade gallringen för {year}")
+        record_audit(session, actor, association, "review", f"avslutade gallringen för {year}")

@@ -27,7 +27,7 @@ def hash_items(key: Disposable, items: Sequence[DueItem]) -> str:
     return hashlib.sha256(f"gallra {key} {[item.id for item in items]}".encode()).hexdigest()
 
 
-def dispose(
+def dispose_items(
     session: Session,
     *,
     actor: Actor,
@@ -41,7 +41,7 @@ def dispose(
         raise DomainError("retention.no_term")
     if not item_ids:
         raise DomainError("retention.nothing_chosen", field="item_ids")
-    items = due.list_due(session, key, term)
+    items = due.list_due_items(session, key, term)
     if not set(item_ids) <= {item.id for item in items}:
         raise DomainError("retention.not_due")
     name, sha256 = DISPOSABLE_KINDS[key][0].name, hash_items(key, items)
@@ -53,7 +53,9 @@ def dispose(
     request_compaction(session)
     association = organisation.get_association(session)
     sentence = f"gallrade {ground.words}"
-    services.log(session, actor, association, "dispose", sentence, kind=key, count=len(acts))
+    services.record_audit(
+        session, actor, association, "dispose", sentence, kind=key, count=len(acts)
+    )
     erasure.notify_chair(session, acts)
     return acts
 

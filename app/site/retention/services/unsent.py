@@ -34,16 +34,16 @@ def delete_unused_logins(session: Session) -> None:
         act = erasure_services.record_act(session, None, f"oanvänt konto nr {user.id}", ground)
         for draft in drafts:
             delete_draft(session, act, draft)
-        for entry in queries.list_entries_by(session, user):
+        for entry in queries.list_log_entries_by(session, user):
             erasure.blank_log_entry(session, act, entry)
             erasure.overwrite(session, act, entry, actor_name=ERASED_NAME)
         for message in queries.list_account_emails(session, user):
             session.delete(message)
         person = user.person
         for seat in queries.list_seats(session, user):
-            _end_log(session, act, seat)
+            _blank_log_and_record_deletion(session, act, seat)
         for row in (user, person):
-            _end_log(session, act, row)
+            _blank_log_and_record_deletion(session, act, row)
             _delete_with_owned_rows(session, row)
         erasure.request_compaction(session)
 
@@ -59,15 +59,17 @@ def delete_draft(session: Session, act: Erasure, draft: Application) -> None:
         session, subject_type=draft.__tablename__, subject_id=draft.id
     ):
         message.subject_id = 0
-    _end_log(session, act, draft)
+    _blank_log_and_record_deletion(session, act, draft)
     _delete_with_owned_rows(session, draft)
     erasure_services.erase_unsent_files(session, None, file_ids)
 
 
-def _end_log(session: Session, act: Erasure, row: Application | Person | Seat | User) -> None:
+def _blank_log_and_record_deletion(
+    session: Session, act: Erasure, row: Application | Person | Seat | User
+) -> None:
     for entry in audit_log.list_entries(session, row, limit=_ALL_ENTRIES):
         erasure.blank_log_entry(session, act, entry)
-    services.log(session, None, row, "deleted", f"tog bort {act.subject}", gone=True)
+    services.record_audit(session, None, row, "deleted", f"tog bort {act.subject}", gone=True)
 
 
 def _delete_with_owned_rows(session: Session, row: Application | Person | User) -> None:

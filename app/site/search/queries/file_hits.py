@@ -19,18 +19,18 @@ from app.meetings.agenda.queries.agenda import list_annexes
 from app.meetings.agenda.queries.sent import load_papers
 from app.meetings.legacy_minutes.models import EarlierMinutes
 from app.meetings.legacy_minutes.policies import READ_EARLIER
-from app.site.search.domain import Holder, Told
+from app.site.search.domain import Holder, SearchDocument
 from app.site.search.models import SearchPassage
 
 
 def describe_files(
     session: Session, actor: Actor, ids: Collection[int], patterns: Sequence[Sequence[str]]
-) -> dict[int, Told]:
+) -> dict[int, SearchDocument]:
     """Build a hit for each file that the actor may find, with its best matching passage.
 
     ``patterns`` has, for each search word, the substrings to look for in ``words``.
     """
-    hits: dict[int, Told] = {}
+    hits: dict[int, SearchDocument] = {}
     for list_holders in (_list_records, _list_earlier_minutes, _list_annexes):
         if remaining := set(ids) - hits.keys():
             for hit in list_holders(session, actor, remaining):
@@ -51,10 +51,10 @@ def describe_files(
         .correlate(FileVersion)
         .scalar_subquery()
     )
-    shown = aliased(SearchPassage)  # a file without text is found by its name
+    best_passage = aliased(SearchPassage)  # a file without text is found by its name
     rows = session.execute(
-        select(FileVersion.id, FileVersion.filename, shown.page, shown.text)
-        .outerjoin_from(FileVersion, shown, shown.id == best)
+        select(FileVersion.id, FileVersion.filename, best_passage.page, best_passage.text)
+        .outerjoin_from(FileVersion, best_passage, best_passage.id == best)
         .where(FileVersion.id.in_(hits))
     )
     return {
@@ -65,7 +65,7 @@ def describe_files(
     }
 
 
-def _list_records(session: Session, actor: Actor, ids: Collection[int]) -> Iterator[Told]:
+def _list_records(session: Session, actor: Actor, ids: Collection[int]) -> Iterator[SearchDocument]:
     if not READ_REGISTER.allows(actor):
         return
     rows = session.execute(
@@ -77,10 +77,14 @@ def _list_records(session: Session, actor: Actor, ids: Collection[int]) -> Itera
     )
     for row in rows:
         place = Holder.RECORD, row.id, row.serial
-        yield Told(row.file_version_id, "", row.dated, f"{row.number}-{row.serial}", place=place)
+        yield SearchDocument(
+            row.file_version_id, "", row.dated, f"{row.number}-{row.serial}", place=place
+        )
 
 
-def _list_earlier_minutes(session: Session, actor: Actor, ids: Collection[int]) -> Iterator[Told]:
+def _list_earlier_minutes(
+    session: Session, actor: Actor, ids: Collection[int]
+) -> Iterator[SearchDocument]:
     rows = session.execute(
         select(RecordFile.file_version_id, EarlierMinutes)
         .join_from(RecordFile, Record)
@@ -90,23 +94,25 @@ def _list_earlier_minutes(session: Session, actor: Actor, ids: Collection[int]) 
     )
     for file_id, minutes in rows:
         if READ_EARLIER.allows(actor, minutes):
-            yield Told(file_id, "", minutes.held_on, place=(Holder.EARLIER_MINUTES, minutes.id))
+            yield SearchDocument(
+                file_id, "", minutes.held_on, place=(Holder.EARLIER_MINUTES, minutes.id)
+            )
 
 
-def _list_annexes(session: Session, actor: Actor, ids: Collection[int]) -> Iterator[Told]:
+def _list_annexes(session: Session, actor: Actor, ids: Collection[int]) -> Iterator[SearchDocument]:
     """Yield hits for annexes, numbered as the reader sees them, possibly in the summons."""
     holding = select(Annex.meeting_id).where(Annex.file_version_id.in_(ids))
     meetings = select(Meeting).where(Meeting.id.in_(holding)).order_by(Meeting.id.desc())
     for meeting in session.scalars(meetings).all():
         if not READ_AGENDA.allows(actor, meeting):
             continue
-        written = PLAN_MEETINGS.allows(actor) or meeting.state not in AGENDA_OPEN
+        uses_current_agenda = PLAN_MEETINGS.allows(actor) or meeting.state not in AGENDA_OPEN
         rows = (
             list_annexes(session, meeting.id)
-            if written
+            if uses_current_agenda
             else load_papers(session, meeting, as_draft=False).annexes
         )
         for annex in rows:
             if annex.file_version_id in ids:
                 name, place = f"Bilaga {annex.number}", (Holder.ANNEX, meeting.day, annex.number)
-                yield Told(annex.file_version_id, "", meeting.held_on, name, place=place)
+                yield SearchDocument(annex.file_version_id, "", meeting.held_on, name, place=place)

@@ -32,18 +32,18 @@ class Progress(NamedTuple):
     incomplete: int  # files with a problem or with scanned pages left
 
 
-def select_registered() -> Select[int]:
+def select_registered_file_ids() -> Select[int]:
     """Select the files of records that are not voided, including imported minutes."""
     struck = select(Record.id).where(Record.struck_at.is_not(None))
     return select(RecordFile.file_version_id).where(RecordFile.record_id.not_in(struck))
 
 
-def _select_untouched() -> CompoundSelect[int]:
+def _select_unindexed_file_ids() -> CompoundSelect[int]:
     return union(
         *(
-            held.where(~select(SearchFile.id).where(SearchFile.id == column).exists())
-            for held, column in (
-                (select_registered(), RecordFile.file_version_id),
+            statement.where(~select(SearchFile.id).where(SearchFile.id == column).exists())
+            for statement, column in (
+                (select_registered_file_ids(), RecordFile.file_version_id),
                 (select(Annex.file_version_id), Annex.file_version_id),
             )
         )
@@ -55,7 +55,7 @@ def find_due_file(session: Session, state: FileState) -> int | None:
     due = SearchFile.state == state, SearchFile.due_at <= clock.now()
     file_id = session.scalar(select(func.max(SearchFile.id)).where(*due))
     if file_id is None and state is FileState.WAITING:
-        file_id = session.scalar(select(func.max(_select_untouched().subquery().c[0])))
+        file_id = session.scalar(select(func.max(_select_unindexed_file_ids().subquery().c[0])))
     return file_id
 
 
@@ -63,7 +63,7 @@ def lock_version(session: Session, file_id: int) -> FileVersion:
     return session.get_one(FileVersion, file_id, with_for_update={"read": True})
 
 
-def get_day(session: Session, file_id: int) -> date:
+def get_file_date(session: Session, file_id: int) -> date:
     """Return the date of a file's first record, or else the day that it was stored."""
     dated = select(func.min(Record.dated)).join(Record.files)
     day = session.scalar(dated.where(RecordFile.file_version_id == file_id))
@@ -81,11 +81,12 @@ def _select_scanned_pages_left() -> Select[int]:
 
 _IS_INCOMPLETE = and_(
     (SearchFile.problem != "") | (SearchFile.state == FileState.SCANNING),
-    SearchFile.id.in_(select_registered()) | SearchFile.id.in_(select(Annex.file_version_id)),
+    SearchFile.id.in_(select_registered_file_ids())
+    | SearchFile.id.in_(select(Annex.file_version_id)),
 )
 _COUNT = select(func.count()).select_from(SearchFile)
 _PROGRESS = select(
-    select(func.count()).select_from(_select_untouched().subquery()).scalar_subquery()
+    select(func.count()).select_from(_select_unindexed_file_ids().subquery()).scalar_subquery()
     + _COUNT.where(SearchFile.state == FileState.WAITING).scalar_subquery(),
     _select_scanned_pages_left().scalar_subquery(),
     _COUNT.where(_IS_INCOMPLETE).scalar_subquery(),

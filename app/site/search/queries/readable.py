@@ -44,12 +44,14 @@ from app.meetings.minutes.models import MinutesVersion, Paragraph
 from app.meetings.minutes.policies import READ_MINUTES, select_meetings_minuted_by
 from app.meetings.signing.models import AttestedDocument
 from app.site.search.domain import Kind
-from app.site.search.queries.files import select_registered
+from app.site.search.queries.files import select_registered_file_ids
 
 Ids = Select[int]
 
 
-def readable(actor: Actor | None, bodies: tuple[int, ...], today: date) -> dict[Kind, Ids | None]:
+def map_readable_ids(
+    actor: Actor | None, bodies: tuple[int, ...], today: date
+) -> dict[Kind, Ids | None]:
     """Map each kind to a select of the ids that the actor may find; None is the public.
 
     None instead of ids means all of a kind whose rows the database lets nobody remove, so that
@@ -61,70 +63,82 @@ def readable(actor: Actor | None, bodies: tuple[int, ...], today: date) -> dict[
         .join(PublishedVersion, PublishedVersion.id == PublishedParagraph.published_version_id)
         .where(public_minutes.is_currently_published(today))
     )
-    found: dict[Kind, Ids | None] = {
+    ids_by_kind: dict[Kind, Ids | None] = {
         Kind.CALL: select(Call.id).where(call_queries.build_public_filter(today)),
         Kind.PUBLISHED: published,
     }
     if actor is None:
-        return found
-    taken = Meeting.id.in_(select_meetings_minuted_by(actor.person_id))
-    minutes = select(Meeting.id).where(or_(_meetings(READ_MINUTES, actor, bodies), taken))
-    own = minutes.cte("minutes_read")
-    read = select(own.c.id)
+        return ids_by_kind
+    is_minute_taker = Meeting.id.in_(select_meetings_minuted_by(actor.person_id))
+    minutes = select(Meeting.id).where(
+        or_(_build_meeting_condition(READ_MINUTES, actor, bodies), is_minute_taker)
+    )
+    minutes_cte = minutes.cte("minutes_read")
+    readable_meeting_ids = select(minutes_cte.c.id)
     # The same § is found once: where one reads all of it.
-    found[Kind.PUBLISHED] = published.where(
+    ids_by_kind[Kind.PUBLISHED] = published.where(
         PublishedVersion.minutes_version_id.not_in(
-            select(MinutesVersion.id).where(MinutesVersion.meeting_id.in_(read))
+            select(MinutesVersion.id).where(MinutesVersion.meeting_id.in_(readable_meeting_ids))
         )
     )
-    found[Kind.MEETING] = select(Meeting.id).where(_meetings(READ_MEETINGS, actor, bodies))
-    found[Kind.PARAGRAPH] = select(Paragraph.id).where(Paragraph.meeting_id.in_(read))
-    found |= _agendas(actor, _meetings(READ_AGENDA, actor, bodies), read)
-    found |= _earlier(actor, bodies)
-    found[Kind.APPLICATION] = select(Application.id).where(
+    ids_by_kind[Kind.MEETING] = select(Meeting.id).where(
+        _build_meeting_condition(READ_MEETINGS, actor, bodies)
+    )
+    ids_by_kind[Kind.PARAGRAPH] = select(Paragraph.id).where(
+        Paragraph.meeting_id.in_(readable_meeting_ids)
+    )
+    ids_by_kind |= _map_readable_agendas(
+        actor, _build_meeting_condition(READ_AGENDA, actor, bodies), readable_meeting_ids
+    )
+    ids_by_kind |= _map_readable_legacy_minutes(actor, bodies)
+    ids_by_kind[Kind.APPLICATION] = select(Application.id).where(
         application_queries.build_visibility_filter(actor)
     )
-    found[Kind.INITIATIVE] = select(Initiative.id).where(_initiatives(actor))
-    found |= _of_initiatives(actor)
-    found[Kind.PER_CAPSULAM] = select(PerCapsulamDecision.id).where(_per_capsulam(actor))
-    found[Kind.FILE] = _files(actor, bodies)
-    for kind, ids, needed in (
+    ids_by_kind[Kind.INITIATIVE] = select(Initiative.id).where(_build_initiative_condition(actor))
+    ids_by_kind |= _map_readable_reports_and_requests(actor)
+    ids_by_kind[Kind.PER_CAPSULAM] = select(PerCapsulamDecision.id).where(
+        _build_per_capsulam_condition(actor)
+    )
+    ids_by_kind[Kind.FILE] = _select_readable_files(actor, bodies)
+    for kind, ids, permission in (
         (Kind.CALL, select(Call.id), MANAGE_CALLS),
         (Kind.PERSON, select(Person.id), SEE_PEOPLE),
         (Kind.DELEGATED, None, READ_DELEGATED),
         (Kind.CASE, None, READ_REGISTER),
         (Kind.RECORD, None, READ_REGISTER),
     ):
-        if needed.allows(actor):
-            found[kind] = ids
+        if permission.allows(actor):
+            ids_by_kind[kind] = ids
     # Most of what there is comes first: a database tries the kinds in their order.
-    return {kind: found[kind] for kind in (Kind.RECORD, *found) if kind in found}
+    return {kind: ids_by_kind[kind] for kind in (Kind.RECORD, *ids_by_kind) if kind in ids_by_kind}
 
 
-def _agendas(actor: Actor, agenda: ColumnElement[bool], read: Ids) -> dict[Kind, Ids]:
+def _map_readable_agendas(
+    actor: Actor, agenda: ColumnElement[bool], readable_meeting_ids: Ids
+) -> dict[Kind, Ids]:
     """Select the agenda items as written or the agendas as sent, whichever the actor reads.
 
     This mirrors ``agenda.queries.sent.load_papers``. An item that has become a readable § is found
     there instead.
     """
     unsent = and_(Meeting.state.in_(UNSENT), Meeting.calendar_sequence == 0)
-    writes = PLAN_MEETINGS.allows(actor)
+    can_plan = PLAN_MEETINGS.allows(actor)
     treated = select(Paragraph.agenda_item_id).where(
-        Paragraph.agenda_item_id.is_not(None), Paragraph.meeting_id.in_(read)
+        Paragraph.agenda_item_id.is_not(None), Paragraph.meeting_id.in_(readable_meeting_ids)
     )
     items = (
         select(AgendaItem.id)
         .join(Meeting, Meeting.id == AgendaItem.meeting_id)
-        .where(agenda, true() if writes else unsent, AgendaItem.id.not_in(treated))
+        .where(agenda, true() if can_plan else unsent, AgendaItem.id.not_in(treated))
     )
-    if writes:
+    if can_plan:
         return {Kind.ITEM: items}
     newest = (
         select(func.max(Summons.id))
         .where(Summons.file_version_id.is_not(None))
         .group_by(Summons.meeting_id)
     )
-    opened = select(Paragraph.meeting_id).where(Paragraph.meeting_id.in_(read))
+    opened = select(Paragraph.meeting_id).where(Paragraph.meeting_id.in_(readable_meeting_ids))
     sent = (
         select(Summons.id)
         .join(Meeting, Meeting.id == Summons.meeting_id)
@@ -133,7 +147,7 @@ def _agendas(actor: Actor, agenda: ColumnElement[bool], read: Ids) -> dict[Kind,
     return {Kind.ITEM: items, Kind.SUMMONS: sent}
 
 
-def _files(actor: Actor, bodies: tuple[int, ...]) -> Ids:
+def _select_readable_files(actor: Actor, bodies: tuple[int, ...]) -> Ids:
     """Return the files of records, annexes and earlier minutes that somebody can open.
 
     What is marked anywhere is found only by the register's readers, even if a member may open it.
@@ -141,26 +155,34 @@ def _files(actor: Actor, bodies: tuple[int, ...]) -> Ids:
     annexes = (
         select(Annex.file_version_id)
         .join(Meeting, Meeting.id == Annex.meeting_id)
-        .where(_meetings(READ_AGENDA, actor, bodies))
+        .where(_build_meeting_condition(READ_AGENDA, actor, bodies))
     )
     if not PLAN_MEETINGS.allows(actor):
-        annexes = annexes.where(_is_sent(), Annex.file_version_id.not_in(_closed_files()))
+        annexes = annexes.where(
+            _is_annex_sent(), Annex.file_version_id.not_in(_select_confidential_files())
+        )
     if READ_REGISTER.allows(actor):
-        held = select_registered()
+        record_files = select_registered_file_ids()
     else:
-        read = [body for body in bodies if READ_EARLIER.allows(actor, EarlierMinutes(body_id=body))]
-        held = (
+        readable_bodies = [
+            body for body in bodies if READ_EARLIER.allows(actor, EarlierMinutes(body_id=body))
+        ]
+        record_files = (
             select(RecordFile.file_version_id)
             .join(Record, Record.id == RecordFile.record_id)
             .join(EarlierMinutes, EarlierMinutes.case_id == Record.case_id)
-            .where(EarlierMinutes.body_id.in_(read), Record.moved_in, Record.struck_at.is_(None))
+            .where(
+                EarlierMinutes.body_id.in_(readable_bodies),
+                Record.moved_in,
+                Record.struck_at.is_(None),
+            )
             .where(EarlierMinutes.id.not_in(legacy_minutes.select_secret_minutes_ids()))
-            .where(RecordFile.file_version_id.not_in(_closed_files()))
+            .where(RecordFile.file_version_id.not_in(_select_confidential_files()))
         )
-    return select(union_all(held, annexes).subquery().c[0])
+    return select(union_all(record_files, annexes).subquery().c[0])
 
 
-def _is_sent() -> ColumnElement[bool]:
+def _is_annex_sent() -> ColumnElement[bool]:
     """Build the condition that an annex is open to others than the office (``get_annex_for_reader``)."""
     newest = (
         select(Summons.file_version_id)
@@ -182,7 +204,7 @@ def _is_sent() -> ColumnElement[bool]:
     return or_(Meeting.state.not_in(AGENDA_OPEN), newest.is_(None), went_along.exists())
 
 
-def _closed_files() -> Ids:
+def _select_confidential_files() -> Ids:
     """Select the files whose bytes are marked confidential as annex, item or record.
 
     Attested minutes and groups' reports take their marks from many cases, so they always count.
@@ -205,9 +227,11 @@ def _closed_files() -> Ids:
     return select(FileVersion.id).where(FileVersion.sha256.in_(checksums))
 
 
-def _earlier(actor: Actor, bodies: tuple[int, ...]) -> dict[Kind, Ids]:
-    read = [one for one in bodies if READ_EARLIER.allows(actor, EarlierMinutes(body_id=one))]
-    minutes = select(EarlierMinutes.id).where(EarlierMinutes.body_id.in_(read))
+def _map_readable_legacy_minutes(actor: Actor, bodies: tuple[int, ...]) -> dict[Kind, Ids]:
+    readable_bodies = [
+        body_id for body_id in bodies if READ_EARLIER.allows(actor, EarlierMinutes(body_id=body_id))
+    ]
+    minutes = select(EarlierMinutes.id).where(EarlierMinutes.body_id.in_(readable_bodies))
     paragraphs = select(EarlierParagraph.id).where(EarlierParagraph.minutes_id.in_(minutes))
     if not READ_REGISTER.allows(actor):
         paragraphs = paragraphs.where(
@@ -216,7 +240,7 @@ def _earlier(actor: Actor, bodies: tuple[int, ...]) -> dict[Kind, Ids]:
     return {Kind.EARLIER_MEETING: minutes, Kind.EARLIER_PARAGRAPH: paragraphs}
 
 
-def _initiatives(actor: Actor) -> ColumnElement[bool]:
+def _build_initiative_condition(actor: Actor) -> ColumnElement[bool]:
     if READ_INITIATIVE.allows(actor, InitiativeAccess()):  # also when one is on no owner's side
         return true()
     return (
@@ -226,64 +250,72 @@ def _initiatives(actor: Actor) -> ColumnElement[bool]:
     )
 
 
-def _of_initiatives(actor: Actor) -> dict[Kind, Ids]:
+def _map_readable_reports_and_requests(actor: Actor) -> dict[Kind, Ids]:
     """Select sent reports and payment requests; marked ones for register readers and writers."""
-    opens = (
+    may_open_marked = (
         true()
         if READ_REGISTER.allows(actor)
         else initiatives.build_owned_filter(actor.person_id, writing=True)
     )
-    read = _initiatives(actor)
+    may_read = _build_initiative_condition(actor)
     return {
         Kind.REPORT: select(ProgressReport.id)
         .join(Initiative)
-        .where(read, or_(opens, not_(reports.build_confidential_filter()))),
+        .where(may_read, or_(may_open_marked, not_(reports.build_confidential_filter()))),
         Kind.REQUISITION: select(PaymentRequest.id)
         .join(Initiative)
-        .where(read, or_(opens, not_(payments.build_confidential_filter()))),
+        .where(may_read, or_(may_open_marked, not_(payments.build_confidential_filter()))),
     }
 
 
-def _per_capsulam(actor: Actor) -> ColumnElement[bool]:
+def _build_per_capsulam_condition(actor: Actor) -> ColumnElement[bool]:
     if READ_PER_CAPSULAM.allows(actor, PerCapsulamDecision(sent_at=None)):
         return true()
     sent = READ_PER_CAPSULAM.allows(actor, PerCapsulamDecision(sent_at=datetime.max))  # noqa: DTZ901 -- any moment
     return PerCapsulamDecision.sent_at.is_not(None) if sent else false()
 
 
-def _meetings(needed: Permission, actor: Actor, bodies: tuple[int, ...]) -> ColumnElement[bool]:
+def _build_meeting_condition(
+    permission: Permission, actor: Actor, bodies: tuple[int, ...]
+) -> ColumnElement[bool]:
     """Build the condition for meetings that a permission allows, by body, state and summons."""
-    ways: list[ColumnElement[bool]] = [false()]
-    for (states, called), held_by in _allowed(needed, actor, bodies).items():
-        way: list[Any] = [Meeting.state.in_(states)]
-        if called is not None:
-            way.append(Meeting.calendar_sequence > 0 if called else Meeting.calendar_sequence == 0)
-        ways.append(and_(Meeting.body_id.in_(held_by), *way))
-    return or_(*ways)
+    alternatives: list[ColumnElement[bool]] = [false()]
+    for (states, is_summoned), body_ids in _map_allowed_meeting_states(
+        permission, actor, bodies
+    ).items():
+        conditions: list[Any] = [Meeting.state.in_(states)]
+        if is_summoned is not None:
+            conditions.append(
+                Meeting.calendar_sequence > 0 if is_summoned else Meeting.calendar_sequence == 0
+            )
+        alternatives.append(and_(Meeting.body_id.in_(body_ids), *conditions))
+    return or_(*alternatives)
 
 
 @lru_cache(maxsize=1024)
-def _allowed(
-    needed: Permission, actor: Actor, bodies: tuple[int, ...]
+def _map_allowed_meeting_states(
+    permission: Permission, actor: Actor, bodies: tuple[int, ...]
 ) -> dict[tuple[tuple[MeetingState, ...], bool | None], list[int]]:
     """Return {(states, summoned to or None for both): bodies} of what the policy lets through."""
-    found: dict[tuple[tuple[MeetingState, ...], bool | None], list[int]] = defaultdict(list)
+    bodies_by_states: dict[tuple[tuple[MeetingState, ...], bool | None], list[int]] = defaultdict(
+        list
+    )
     for body_id in bodies:
-        once, before = (
+        summoned_states, unsummoned_states = (
             {
                 state
                 for state in MeetingState
-                if needed.allows(
-                    actor, Meeting(body_id=body_id, state=state, calendar_sequence=int(called))
+                if permission.allows(
+                    actor, Meeting(body_id=body_id, state=state, calendar_sequence=int(is_summoned))
                 )
             }
-            for called in (True, False)
+            for is_summoned in (True, False)
         )
-        for states, called in (
-            (once & before, None),
-            (once - before, True),
-            (before - once, False),
+        for states, is_summoned in (
+            (summoned_states & unsummoned_states, None),
+            (summoned_states - unsummoned_states, True),
+            (unsummoned_states - summoned_states, False),
         ):
             if states:
-                found[tuple(sorted(states)), called].append(body_id)
-    return dict(found)
+                bodies_by_states[tuple(sorted(states)), is_summoned].append(body_id)
+    return dict(bodies_by_states)

@@ -35,7 +35,7 @@ from app.meetings.legacy_minutes.models import EarlierMinutes, EarlierParagraph
 from app.meetings.minutes.domain.facts import WRITING_STATES
 from app.meetings.minutes.domain.terms import format_label
 from app.meetings.minutes.models import DecisionClause, MinutesVersion, Paragraph
-from app.site.search.domain import Kind, Told
+from app.site.search.domain import Kind, SearchDocument
 
 Ids = Collection[int]
 _CONTACTS = "contacts"
@@ -48,48 +48,50 @@ class Source(NamedTuple):
     """
 
     table: type[Base]
-    told: Callable[[Session, Ids], Iterator[Told]]
+    told: Callable[[Session, Ids], Iterator[SearchDocument]]
     parts: Mapping[type[Base], tuple[str, Any]] = {}
 
 
-def read(session: Session, kind: Kind, ids: Ids) -> dict[int, Told]:
+def load_documents(session: Session, kind: Kind, ids: Ids) -> dict[int, SearchDocument]:
     """Load the search documents of a kind by id, omitting rows that no longer exist."""
-    return {one.id: one for one in SOURCES[kind].told(session, ids)} if ids else {}
+    return {document.id: document for document in SOURCES[kind].told(session, ids)} if ids else {}
 
 
-def _texts(*texts: str | None) -> str:
+def _join_texts(*texts: str | None) -> str:
     return "\n".join(text for text in texts if text)
 
 
-def _clauses(
+def _map_clauses_by_owner(
     session: Session, owner: InstrumentedAttribute[int], text: InstrumentedAttribute[str], ids: Ids
 ) -> dict[int, list[str]]:
     table = owner.class_
-    found: dict[int, list[str]] = defaultdict(list)
+    clauses_by_owner: dict[int, list[str]] = defaultdict(list)
     rows = select(owner, text).where(owner.in_(ids)).order_by(owner, table.position)
-    for number, clause in session.execute(rows):
-        found[number].append(clause)
-    return found
+    for owner_id, clause in session.execute(rows):
+        clauses_by_owner[owner_id].append(clause)
+    return clauses_by_owner
 
 
-def _of_meeting(body: str, day: Any) -> str:
+def _format_meeting_label(body: str, day: Any) -> str:
     return f"{body} {day.isoformat()}{format_meeting_number(day)}"
 
 
-def _meetings(session: Session, ids: Ids) -> Iterator[Told]:
+def _load_meetings(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     rows = select(Meeting, Body.name).join(Meeting.body).where(Meeting.id.in_(ids))
     for meeting, body in session.execute(rows):
-        heading = _of_meeting(f"{capfirst(format_genitive(body))} sammanträde", meeting.day)
-        place = _texts(meeting.place, meeting.details)
-        yield Told(meeting.id, heading, meeting.held_on, text=place, place=(meeting.day,))
+        heading = _format_meeting_label(
+            f"{capfirst(format_genitive(body))} sammanträde", meeting.day
+        )
+        place = _join_texts(meeting.place, meeting.details)
+        yield SearchDocument(meeting.id, heading, meeting.held_on, text=place, place=(meeting.day,))
 
 
 _MEETING = (Meeting.day.label("day"), Meeting.held_on, Body.name.label("body"))
 
 
-def _paragraphs(session: Session, ids: Ids) -> Iterator[Told]:
+def _load_paragraphs(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     charter = organisation.get_charter(session)
-    clauses = _clauses(session, DecisionClause.paragraph_id, DecisionClause.text, ids)
+    clauses = _map_clauses_by_owner(session, DecisionClause.paragraph_id, DecisionClause.text, ids)
     rows = (
         select(Paragraph, Meeting.state, Meeting.body_id, *_MEETING, Case.number)
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
@@ -98,36 +100,55 @@ def _paragraphs(session: Session, ids: Ids) -> Iterator[Told]:
         .where(Paragraph.id.in_(ids))
     )
     for row in session.execute(rows):
-        one, year = row.Paragraph, row.held_on.year
+        paragraph, year = row.Paragraph, row.held_on.year
         name = (
-            format_label(charter.get_paragraph_pattern(row.body_id, year), one.number, year)
-            if one.number
+            format_label(charter.get_paragraph_pattern(row.body_id, year), paragraph.number, year)
+            if paragraph.number
             else ""
         )
-        text = _texts(*clauses[one.id], one.background, one.notes, row.number)
-        note, draft = _of_meeting(row.body, row.day), row.state in WRITING_STATES
-        yield Told(one.id, one.heading, row.held_on, name, note, text, (row.day, name), draft)
+        text = _join_texts(
+            *clauses[paragraph.id], paragraph.background, paragraph.notes, row.number
+        )
+        note, draft = _format_meeting_label(row.body, row.day), row.state in WRITING_STATES
+        yield SearchDocument(
+            paragraph.id, paragraph.heading, row.held_on, name, note, text, (row.day, name), draft
+        )
 
 
-def _earlier_meetings(session: Session, ids: Ids) -> Iterator[Told]:
-    for one in session.scalars(select(EarlierMinutes).where(EarlierMinutes.id.in_(ids))):
-        heading = f"{format_genitive(one.body.name)} sammanträde {one.held_on.isoformat()}"
-        text = _texts(one.place, *(person["name"] for person in one.attendance))
-        yield Told(one.id, capfirst(heading), one.held_on, text=text)
+def _load_legacy_meetings(session: Session, ids: Ids) -> Iterator[SearchDocument]:
+    for minutes in session.scalars(select(EarlierMinutes).where(EarlierMinutes.id.in_(ids))):
+        heading = f"{format_genitive(minutes.body.name)} sammanträde {minutes.held_on.isoformat()}"
+        text = _join_texts(minutes.place, *(person["name"] for person in minutes.attendance))
+        yield SearchDocument(minutes.id, capfirst(heading), minutes.held_on, text=text)
 
 
-def _earlier_paragraphs(session: Session, ids: Ids) -> Iterator[Told]:
-    for one in session.scalars(select(EarlierParagraph).where(EarlierParagraph.id.in_(ids))):
-        day, place = one.minutes.held_on, (one.minutes_id, one.number)
-        written = join_text(one.blocks), one.background, *_strings(one.tables)
-        text = _texts(*one.clauses, *written, one.case_number)
-        note = f"{one.minutes.body.name} {day.isoformat()}"
-        called = "" if one.confirmed else "Paragraf"
-        yield Told(one.id, one.heading, day, f"§ {one.number}", note, text, place, label=called)
+def _load_legacy_paragraphs(session: Session, ids: Ids) -> Iterator[SearchDocument]:
+    for paragraph in session.scalars(select(EarlierParagraph).where(EarlierParagraph.id.in_(ids))):
+        day, place = paragraph.minutes.held_on, (paragraph.minutes_id, paragraph.number)
+        body_texts = (
+            join_text(paragraph.blocks),
+            paragraph.background,
+            *_flatten_strings(paragraph.tables),
+        )
+        text = _join_texts(*paragraph.clauses, *body_texts, paragraph.case_number)
+        note = f"{paragraph.minutes.body.name} {day.isoformat()}"
+        hit_label = "" if paragraph.confirmed else "Paragraf"
+        yield SearchDocument(
+            paragraph.id,
+            paragraph.heading,
+            day,
+            f"§ {paragraph.number}",
+            note,
+            text,
+            place,
+            label=hit_label,
+        )
 
 
-def _items(session: Session, ids: Ids) -> Iterator[Told]:
-    clauses = _clauses(session, ProposalClause.agenda_item_id, ProposalClause.text, ids)
+def _load_agenda_items(session: Session, ids: Ids) -> Iterator[SearchDocument]:
+    clauses = _map_clauses_by_owner(
+        session, ProposalClause.agenda_item_id, ProposalClause.text, ids
+    )
     rows = (
         select(AgendaItem, *_MEETING, Case.number)
         .join(Meeting, Meeting.id == AgendaItem.meeting_id)
@@ -136,12 +157,14 @@ def _items(session: Session, ids: Ids) -> Iterator[Told]:
         .where(AgendaItem.id.in_(ids))
     )
     for row in session.execute(rows):
-        one, note = row.AgendaItem, _of_meeting(row.body, row.day)
-        text = _texts(*clauses[one.id], one.background, one.presenter, row.number)
-        yield Told(one.id, one.heading, row.held_on, note=note, text=text, place=(row.day, one.id))
+        item, note = row.AgendaItem, _format_meeting_label(row.body, row.day)
+        text = _join_texts(*clauses[item.id], item.background, item.presenter, row.number)
+        yield SearchDocument(
+            item.id, item.heading, row.held_on, note=note, text=text, place=(row.day, item.id)
+        )
 
 
-def _summonses(session: Session, ids: Ids) -> Iterator[Told]:
+def _load_summonses(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     rows = (
         select(Summons.id, FileVersion.data, *_MEETING)
         .join(Meeting, Meeting.id == Summons.meeting_id)
@@ -150,65 +173,78 @@ def _summonses(session: Session, ids: Ids) -> Iterator[Told]:
         .where(Summons.id.in_(ids))
     )
     for row in session.execute(rows):
-        text = _texts(*(_sent(item) for item in (row.data or {}).get("arenden", ())))
-        heading = f"Dagordning, {_of_meeting(row.body, row.day)}"
-        yield Told(row.id, heading, row.held_on, text=text, place=(row.day,))
+        text = _join_texts(
+            *(_format_summons_item(item) for item in (row.data or {}).get("arenden", ()))
+        )
+        heading = f"Dagordning, {_format_meeting_label(row.body, row.day)}"
+        yield SearchDocument(row.id, heading, row.held_on, text=text, place=(row.day,))
 
 
-def _sent(item: Mapping[str, Any]) -> str:
+def _format_summons_item(item: Mapping[str, Any]) -> str:
     """Return an item of a summons as text, its heading first."""
     blocks = item["bakgrund"] or item["punkter"]
-    words = [text for block in blocks for text in _strings(block)]
-    return _texts(f"{item['nr']}. {item['rubrik']}", *item["att"], *words, item["dnr"])
+    words = [text for block in blocks for text in _flatten_strings(block)]
+    return _join_texts(f"{item['nr']}. {item['rubrik']}", *item["att"], *words, item["dnr"])
 
 
-def _strings(value: Any) -> Iterator[str]:
+def _flatten_strings(value: Any) -> Iterator[str]:
     if isinstance(value, str):
         yield value
     elif isinstance(value, Mapping):
-        yield from _strings(list(value.values()))
+        yield from _flatten_strings(list(value.values()))
     elif isinstance(value, list):
-        for one in value:
-            yield from _strings(one)
+        for element in value:
+            yield from _flatten_strings(element)
 
 
-def _delegated(session: Session, ids: Ids) -> Iterator[Told]:
+def _load_delegated_decisions(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     rows = (
         select(DelegatedDecision, Case.number)
         .join(DelegatedDecision.case)
         .where(DelegatedDecision.id.in_(ids))
     )
-    for one, case_number in session.execute(rows):
-        name = delegated_label(one.kind, one.number, one.year)
-        text = _texts(*one.clauses, one.background, case_number)
-        yield Told(one.id, one.heading, one.decided_on, name, one.decided_by, text)
+    for decision, case_number in session.execute(rows):
+        name = delegated_label(decision.kind, decision.number, decision.year)
+        text = _join_texts(*decision.clauses, decision.background, case_number)
+        yield SearchDocument(
+            decision.id, decision.heading, decision.decided_on, name, decision.decided_by, text
+        )
 
 
-def _per_capsulam(session: Session, ids: Ids) -> Iterator[Told]:
+def _load_per_capsulam_decisions(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     rows = (
         select(PerCapsulamDecision, Case.number)
         .outerjoin(PerCapsulamDecision.case)
         .where(PerCapsulamDecision.id.in_(ids))
     )
-    for one, case_number in session.execute(rows):
-        day = one.decided_on or clock.local_date(one.created_at)
-        text = _texts(*one.clauses, one.background, case_number)
-        yield Told(one.id, one.heading, day, one.label, text=text, draft=one.decided_on is None)
+    for decision, case_number in session.execute(rows):
+        day = decision.decided_on or clock.local_date(decision.created_at)
+        text = _join_texts(*decision.clauses, decision.background, case_number)
+        yield SearchDocument(
+            decision.id,
+            decision.heading,
+            day,
+            decision.label,
+            text=text,
+            draft=decision.decided_on is None,
+        )
 
 
-def _cases(session: Session, ids: Ids) -> Iterator[Told]:
-    for one in session.scalars(select(Case).where(Case.id.in_(ids), Case.struck_at.is_(None))):
-        yield Told(one.id, one.heading, one.opened_on, one.number, one.counterpart)
+def _load_cases(session: Session, ids: Ids) -> Iterator[SearchDocument]:
+    for case in session.scalars(select(Case).where(Case.id.in_(ids), Case.struck_at.is_(None))):
+        yield SearchDocument(case.id, case.heading, case.opened_on, case.number, case.counterpart)
 
 
-def _records(session: Session, ids: Ids) -> Iterator[Told]:
+def _load_records(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     rows = select(Record, Case.number).join(Record.case).where(Record.id.in_(ids))
-    for one, number in session.execute(rows.where(Record.struck_at.is_(None))):
-        name, place = f"{number}-{one.serial}", (one.case_id, one.serial)
-        yield Told(one.id, one.content, one.dated, name, one.counterpart, place=place)
+    for record, number in session.execute(rows.where(Record.struck_at.is_(None))):
+        name, place = f"{number}-{record.serial}", (record.case_id, record.serial)
+        yield SearchDocument(
+            record.id, record.content, record.dated, name, record.counterpart, place=place
+        )
 
 
-def _applications(session: Session, ids: Ids) -> Iterator[Told]:
+def _load_applications(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     """Yield applications with their submitted answers only; drafts are private."""
     newest = (
         select(func.max(Submission.id))
@@ -216,65 +252,108 @@ def _applications(session: Session, ids: Ids) -> Iterator[Told]:
         .group_by(Submission.application_id)
     )
     submissions = session.scalars(select(Submission).where(Submission.id.in_(newest)))
-    sent = {one.application_id: one for one in submissions}
+    submissions_by_application = {
+        submission.application_id: submission for submission in submissions
+    }
     rows = (
         select(Application, Case.number).outerjoin(Application.case).where(Application.id.in_(ids))
     )
-    for one, number in session.execute(rows):
-        day = clock.local_date(one.submitted_at or one.created_at)
-        answers = _answers(sent[one.id]) if one.id in sent else ()
-        sums = [format_kronor(ore) for ore in (one.applied_ore, one.granted_ore) if ore]
-        text = _texts(*answers, one.organisation_number, *sums)
-        heading = one.name or "Ansökan utan namn"
-        yield Told(one.id, heading, day, number or "", one.organisation, text)
+    for application, number in session.execute(rows):
+        day = clock.local_date(application.submitted_at or application.created_at)
+        answers = (
+            _list_answer_texts(submissions_by_application[application.id])
+            if application.id in submissions_by_application
+            else ()
+        )
+        sums = [
+            format_kronor(ore) for ore in (application.applied_ore, application.granted_ore) if ore
+        ]
+        text = _join_texts(*answers, application.organisation_number, *sums)
+        heading = application.name or "Ansökan utan namn"
+        yield SearchDocument(
+            application.id, heading, day, number or "", application.organisation, text
+        )
 
 
-def _answers(sent: Submission) -> Iterator[str]:
-    for section in format_answers(sent.form, sent.content["sections"]):
+def _list_answer_texts(submission: Submission) -> Iterator[str]:
+    for section in format_answers(submission.form, submission.content["sections"]):
         if section.key != _CONTACTS:  # people's telephones are no way to find an application
             yield from (answer.words for answer in section.answers)
 
 
-def _initiatives(session: Session, ids: Ids) -> Iterator[Told]:
+def _load_initiatives(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     rows = select(Initiative, Case.number).join(Initiative.case).where(Initiative.id.in_(ids))
-    for one, number in session.execute(rows):
-        text = _texts(*_strings(one.goals), format_kronor(sum_granted(session, one)))
-        yield Told(one.id, one.name, one.starts_on, number, one.owner, text)
+    for initiative, number in session.execute(rows):
+        text = _join_texts(
+            *_flatten_strings(initiative.goals), format_kronor(sum_granted(session, initiative))
+        )
+        yield SearchDocument(
+            initiative.id, initiative.name, initiative.starts_on, number, initiative.owner, text
+        )
 
 
-def _reports(session: Session, ids: Ids) -> Iterator[Told]:
+def _load_reports(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     """Yield progress reports with the free text of their last submitted version."""
     rows = select(ProgressReport, Initiative).join(Initiative).where(ProgressReport.id.in_(ids))
-    for one, found in session.execute(rows):
-        sent = select(ReportVersion).filter_by(report_id=one.id).order_by(ReportVersion.id.desc())
-        for version in session.scalars(sent.limit(1)):
+    for report, initiative in session.execute(rows):
+        versions = (
+            select(ReportVersion).filter_by(report_id=report.id).order_by(ReportVersion.id.desc())
+        )
+        for version in session.scalars(versions.limit(1)):
             words = [text for name, text in version.answers.items() if is_prose(name)]
-            heading, place = f"{one.period.title}: {found.name}", (found.id, one.number)
+            heading, place = (
+                f"{report.period.title}: {initiative.name}",
+                (initiative.id, report.number),
+            )
             day = clock.local_date(version.file_version.created_at)
-            yield Told(one.id, heading, day, note=found.owner, text=_texts(*words), place=place)
+            yield SearchDocument(
+                report.id,
+                heading,
+                day,
+                note=initiative.owner,
+                text=_join_texts(*words),
+                place=place,
+            )
 
 
-def _requisitions(session: Session, ids: Ids) -> Iterator[Told]:
+def _load_payment_requests(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     """Yield payment requests as submitted; a returned one may have been edited since."""
     rows = select(PaymentRequest).where(PaymentRequest.id.in_(ids))
-    for one in session.scalars(rows.where(PaymentRequest.sent_on.is_not(None))):
-        sent, place = one.frozen, (one.initiative_id, one.number)
-        text = _texts(*_strings(sent["avser"]), sent["referens"], sent["summa"]["nu"])
-        yield Told(one.id, sent["rubrik"], one.sent_on, "", sent["mottagare"], text, place)
+    for payment_request in session.scalars(rows.where(PaymentRequest.sent_on.is_not(None))):
+        snapshot, place = (
+            payment_request.frozen,
+            (payment_request.initiative_id, payment_request.number),
+        )
+        text = _join_texts(
+            *_flatten_strings(snapshot["avser"]), snapshot["referens"], snapshot["summa"]["nu"]
+        )
+        yield SearchDocument(
+            payment_request.id,
+            snapshot["rubrik"],
+            payment_request.sent_on,
+            "",
+            snapshot["mottagare"],
+            text,
+            place,
+        )
 
 
-def _calls(session: Session, ids: Ids) -> Iterator[Told]:
-    for one in session.scalars(select(Call).where(Call.id.in_(ids))):
-        yield Told(one.id, one.title, one.opens_on, text=_texts(one.text, one.criteria))
+def _load_calls(session: Session, ids: Ids) -> Iterator[SearchDocument]:
+    for call in session.scalars(select(Call).where(Call.id.in_(ids))):
+        yield SearchDocument(
+            call.id, call.title, call.opens_on, text=_join_texts(call.text, call.criteria)
+        )
 
 
-def _people(session: Session, ids: Ids) -> Iterator[Told]:
-    for one in session.scalars(select(Person).where(Person.id.in_(ids))):
-        note = ", ".join(filter(None, (one.title, one.organisation)))
-        yield Told(one.id, one.name, note=note, text=_texts(one.email, one.telephone))
+def _load_people(session: Session, ids: Ids) -> Iterator[SearchDocument]:
+    for person in session.scalars(select(Person).where(Person.id.in_(ids))):
+        note = ", ".join(filter(None, (person.title, person.organisation)))
+        yield SearchDocument(
+            person.id, person.name, note=note, text=_join_texts(person.email, person.telephone)
+        )
 
 
-def _published(session: Session, ids: Ids) -> Iterator[Told]:
+def _load_published_paragraphs(session: Session, ids: Ids) -> Iterator[SearchDocument]:
     rows: Select[*tuple[Any, ...]] = (
         select(
             PublishedParagraph,
@@ -289,10 +368,12 @@ def _published(session: Session, ids: Ids) -> Iterator[Told]:
         .where(PublishedParagraph.id.in_(ids))
     )
     for row in session.execute(rows):
-        one = row.PublishedParagraph
-        text = _texts(one.text.removeprefix(one.heading).strip(), row.number)
-        note, place = _of_meeting(row.body_name, row.day), (row.day, one.anchor)
-        yield Told(one.id, one.heading, row.meeting_on, one.label, note, text, place)
+        paragraph = row.PublishedParagraph
+        text = _join_texts(paragraph.text.removeprefix(paragraph.heading).strip(), row.number)
+        note, place = _format_meeting_label(row.body_name, row.day), (row.day, paragraph.anchor)
+        yield SearchDocument(
+            paragraph.id, paragraph.heading, row.meeting_on, paragraph.label, note, text, place
+        )
 
 
 # The case number of a § as it was published, where it may have been masked.
@@ -302,7 +383,7 @@ _NUMBER = {
 }
 
 
-def _body_of(meeting_id: InstrumentedAttribute[int]) -> Any:
+def _select_meeting_body_id(meeting_id: InstrumentedAttribute[int]) -> Any:
     return select(Meeting.body_id).where(Meeting.id == meeting_id).scalar_subquery()
 
 
@@ -313,51 +394,51 @@ _EARLIER_BODY = (
 )
 
 SOURCES: Mapping[Kind, Source] = {
-    Kind.MEETING: Source(Meeting, _meetings, {Body: ("id", Meeting.body_id)}),
+    Kind.MEETING: Source(Meeting, _load_meetings, {Body: ("id", Meeting.body_id)}),
     Kind.PARAGRAPH: Source(
         Paragraph,
-        _paragraphs,
+        _load_paragraphs,
         {
             DecisionClause: ("paragraph_id", Paragraph.id),
             Meeting: ("id", Paragraph.meeting_id),
-            Body: ("id", _body_of(Paragraph.meeting_id)),
+            Body: ("id", _select_meeting_body_id(Paragraph.meeting_id)),
             MinutesVersion: ("meeting_id", Paragraph.meeting_id),  # numbers are given then
         },
     ),
     Kind.EARLIER_MEETING: Source(
-        EarlierMinutes, _earlier_meetings, {Body: ("id", EarlierMinutes.body_id)}
+        EarlierMinutes, _load_legacy_meetings, {Body: ("id", EarlierMinutes.body_id)}
     ),
     Kind.EARLIER_PARAGRAPH: Source(
-        EarlierParagraph, _earlier_paragraphs, {Body: ("id", _EARLIER_BODY)}
+        EarlierParagraph, _load_legacy_paragraphs, {Body: ("id", _EARLIER_BODY)}
     ),
     Kind.ITEM: Source(
         AgendaItem,
-        _items,
+        _load_agenda_items,
         {
             ProposalClause: ("agenda_item_id", AgendaItem.id),
             Meeting: ("id", AgendaItem.meeting_id),
-            Body: ("id", _body_of(AgendaItem.meeting_id)),
+            Body: ("id", _select_meeting_body_id(AgendaItem.meeting_id)),
         },
     ),
-    Kind.SUMMONS: Source(Summons, _summonses, {Meeting: ("id", Summons.meeting_id)}),
-    Kind.DELEGATED: Source(DelegatedDecision, _delegated),
-    Kind.PER_CAPSULAM: Source(PerCapsulamDecision, _per_capsulam),
-    Kind.CASE: Source(Case, _cases),
-    Kind.RECORD: Source(Record, _records),
+    Kind.SUMMONS: Source(Summons, _load_summonses, {Meeting: ("id", Summons.meeting_id)}),
+    Kind.DELEGATED: Source(DelegatedDecision, _load_delegated_decisions),
+    Kind.PER_CAPSULAM: Source(PerCapsulamDecision, _load_per_capsulam_decisions),
+    Kind.CASE: Source(Case, _load_cases),
+    Kind.RECORD: Source(Record, _load_records),
     Kind.APPLICATION: Source(
-        Application, _applications, {Submission: ("application_id", Application.id)}
+        Application, _load_applications, {Submission: ("application_id", Application.id)}
     ),
-    Kind.INITIATIVE: Source(Initiative, _initiatives),
+    Kind.INITIATIVE: Source(Initiative, _load_initiatives),
     Kind.REPORT: Source(
         ProgressReport,
-        _reports,
+        _load_reports,
         {
             ReportVersion: ("report_id", ProgressReport.id),
             Initiative: ("id", ProgressReport.initiative_id),
         },
     ),
-    Kind.REQUISITION: Source(PaymentRequest, _requisitions),
-    Kind.CALL: Source(Call, _calls),
-    Kind.PERSON: Source(Person, _people),
-    Kind.PUBLISHED: Source(PublishedParagraph, _published),
+    Kind.REQUISITION: Source(PaymentRequest, _load_payment_requests),
+    Kind.CALL: Source(Call, _load_calls),
+    Kind.PERSON: Source(Person, _load_people),
+    Kind.PUBLISHED: Source(PublishedParagraph, _load_published_paragraphs),
 }

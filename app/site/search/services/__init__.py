@@ -17,7 +17,7 @@ from app.kernel.database import db
 from app.kernel.database.db import Base
 from app.kernel.text import lemmas
 from app.site.search import queries
-from app.site.search.domain import Kind, Told, Weight
+from app.site.search.domain import Kind, SearchDocument, Weight
 from app.site.search.models import SearchEntry, SearchFilling, SearchWord
 from app.site.search.queries import sources
 
@@ -48,41 +48,53 @@ def _select_words(*, entry_ids: list[int]) -> db.Statement:
     return select(*columns).where(SearchWord.entry_id.in_(entry_ids))
 
 
-def index(session: Session, kind: Kind, ids: Collection[int]) -> None:
+def reindex(session: Session, kind: Kind, ids: Collection[int]) -> None:
     """Update the index entries of these rows, and remove those of deleted rows."""
     # Locked before anything is read: of two that change the same thing, the later one sees both.
     locked = db.execute(session, _lock_entries(kind, ids=list(ids))).scalars()
     entries = {entry.subject_id: entry for entry in locked}
-    says = sources.read(session, kind, ids)
-    gone = [entry.id for subject_id, entry in entries.items() if subject_id not in says]
-    if gone:
-        session.execute(delete(SearchWord).where(SearchWord.entry_id.in_(gone)))
-        session.execute(delete(SearchEntry).where(SearchEntry.id.in_(gone)))
-    for subject_id, one in says.items():
+    documents = sources.load_documents(session, kind, ids)
+    removed_entry_ids = [
+        entry.id for subject_id, entry in entries.items() if subject_id not in documents
+    ]
+    if removed_entry_ids:
+        session.execute(delete(SearchWord).where(SearchWord.entry_id.in_(removed_entry_ids)))
+        session.execute(delete(SearchEntry).where(SearchEntry.id.in_(removed_entry_ids)))
+    for subject_id, document in documents.items():
         if subject_id not in entries:
             entries[subject_id] = SearchEntry(kind=kind, subject_id=subject_id)
             session.add(entries[subject_id])
-        entries[subject_id].day = one.day
+        entries[subject_id].day = document.day
         entries[subject_id].stale_since = None
     session.flush()
-    _write(session, {entries[subject_id].id: words_of(one) for subject_id, one in says.items()})
+    _write_word_changes(
+        session,
+        {
+            entries[subject_id].id: compute_word_weights(document)
+            for subject_id, document in documents.items()
+        },
+    )
 
 
-def words_of(one: Told) -> dict[str, int]:
+def compute_word_weights(document: SearchDocument) -> dict[str, int]:
     """Map each word that a document is found by to its weight."""
-    found: dict[str, int] = {}
-    texts = ((one.text, Weight.TEXT), (one.note, Weight.TEXT), (one.heading, Weight.HEADING))
-    day = one.day.isoformat() if one.day else ""
-    for text, weight in (*texts, (day, Weight.TEXT), (one.name, Weight.NAME)):
+    weights: dict[str, int] = {}
+    texts = (
+        (document.text, Weight.TEXT),
+        (document.note, Weight.TEXT),
+        (document.heading, Weight.HEADING),
+    )
+    day = document.day.isoformat() if document.day else ""
+    for text, weight in (*texts, (day, Weight.TEXT), (document.name, Weight.NAME)):
         tokens = _tokenize_line(text) if len(text) <= _LINE else tuple(lemmas.tokenize(text))
         # "2017/12" is all of a case's number, and a part of that of its records.
-        least = min(len(tokens) - 1, 2) if weight is Weight.NAME else 0
+        penalty = min(len(tokens) - 1, 2) if weight is Weight.NAME else 0
         for token in tokens:
             first, *others = token.keys
-            for words, told in (((first,), 1), (others, 0), (token.parts, -1)):
+            for words, bonus in (((first,), 1), (others, 0), (token.parts, -1)):
                 for word in words:
-                    found[word] = max(found.get(word, 0), weight + told - least)
-    return found
+                    weights[word] = max(weights.get(word, 0), weight + bonus - penalty)
+    return weights
 
 
 @lru_cache(maxsize=1024)
@@ -91,12 +103,18 @@ def _tokenize_line(text: str) -> tuple[lemmas.WordToken, ...]:
     return tuple(lemmas.tokenize(text))
 
 
-def _write(session: Session, wanted: dict[int, dict[str, int]]) -> None:
+def _write_word_changes(session: Session, words_by_entry: dict[int, dict[str, int]]) -> None:
     """Write only the words that differ from those stored for each entry."""
-    before = {tuple(row) for row in db.execute(session, _select_words(entry_ids=list(wanted)))}
-    after = {(key, word, weight) for key, words in wanted.items() for word, weight in words.items()}
+    before = {
+        tuple(row) for row in db.execute(session, _select_words(entry_ids=list(words_by_entry)))
+    }
+    after = {
+        (key, word, weight)
+        for key, words in words_by_entry.items()
+        for word, weight in words.items()
+    }
     old, new = sorted(before - after), sorted(after - before)
-    for keys in _at_once([(key, word) for key, word, _ in old]):
+    for keys in _split_batches([(key, word) for key, word, _ in old]):
         session.execute(
             delete(SearchWord).where(tuple_(SearchWord.entry_id, SearchWord.word).in_(keys))
         )
@@ -106,33 +124,33 @@ def _write(session: Session, wanted: dict[int, dict[str, int]]) -> None:
         session.execute(insert(db.get_table(SearchWord)), rows)
 
 
-def fill(*, most: int | None = None) -> int:
+def backfill(*, limit: int | None = None) -> int:
     """Index rows that predate the index, in batches; return how many.
 
     Each batch is its own transaction, so nobody waits long and it resumes where it stopped.
     """
-    number = 0
+    indexed_count = 0
     with db.new_session(read_only=True) as session:
         finished = set(session.scalars(select(SearchFilling.kind).filter_by(whole=True)))
     for kind in sources.SOURCES:
-        while kind not in finished and (most is None or number < most):
+        while kind not in finished and (limit is None or indexed_count < limit):
             with db.new_transaction() as session:
-                taken = _fill(session, kind)
-            if not taken:
+                batch_count = _backfill_batch(session, kind)
+            if not batch_count:
                 break
-            if most is not None and taken == _AT_ONCE:
+            if limit is not None and batch_count == _AT_ONCE:
                 time.sleep(_PAUSE)
-            number += taken
-    return number
+            indexed_count += batch_count
+    return indexed_count
 
 
-def fill_some() -> None:
+def run_backfill_round() -> None:
     """Reindex stale entries and backfill some more; repeated by ``worker.long_jobs``."""
     refresh_stale()
-    fill(most=_IN_A_ROUND)
+    backfill(limit=_IN_A_ROUND)
 
 
-def _fill(session: Session, kind: Kind) -> int:
+def _backfill_batch(session: Session, kind: Kind) -> int:
     state = session.get(SearchFilling, kind, with_for_update=True)
     if state is None:
         state = SearchFilling(kind=kind, reached=0, whole=False)
@@ -144,7 +162,7 @@ def _fill(session: Session, kind: Kind) -> int:
         select(key).where(key > state.reached).order_by(key).limit(_AT_ONCE)
     ).all()
     if ids:
-        index(session, kind, ids)
+        reindex(session, kind, ids)
         state.reached = ids[-1]
     else:
         state.whole = True
@@ -162,20 +180,20 @@ def refresh_stale() -> None:
         stale = queries.list_stale(session)
     for kind, subject_id in stale:
         with db.new_transaction() as session:
-            index(session, kind, [subject_id])
+            reindex(session, kind, [subject_id])
 
 
 def _mark_stale(session: Session, paragraph_id: int) -> bool:
-    """Return False if the § has no entry to mark. This takes the lock that ``index`` takes."""
+    """Return False if the § has no entry to mark. This takes the lock that ``reindex`` takes."""
     values = {"paragraph_id": paragraph_id, "stale_since": clock.now()}
     return bool(session.connection().execute(_MARK_STALE, values).rowcount)
 
 
-def _notice(session: Session, _context: object) -> None:
+def _record_flushed_changes(session: Session, _context: object) -> None:
     """Remember what a flush has changed."""
     touched: dict[Kind, set[Any]] = session.info.setdefault(_TOUCHED, defaultdict(set))
     for row in (*session.new, *session.dirty, *session.deleted):
-        for kind, name, column in _MEANT.get(type(row), ()):
+        for kind, name, column in _AFFECTED_KINDS.get(type(row), ()):
             touched[kind].add((column, getattr(row, name)))
 
 
@@ -185,41 +203,43 @@ def _index_touched(session: Session) -> None:
     touched: dict[Kind, set[Any]] = session.info.pop(_TOUCHED, {})
     postponed = session.info.pop(_POSTPONED, ())
     for kind in sorted(touched):
-        subjects = _subjects(session, kind, touched[kind])
+        subjects = _resolve_subject_ids(session, kind, touched[kind])
         if kind is Kind.PARAGRAPH and set(subjects) == postponed:
             subjects = [key for key in subjects if not _mark_stale(session, key)]
-        for ids in _at_once(subjects):
-            index(session, kind, ids)
+        for ids in _split_batches(subjects):
+            reindex(session, kind, ids)
     session.info.pop(_TOUCHED, None)
 
 
-def _subjects(session: Session, kind: Kind, touched: Iterable[tuple[Any, int]]) -> list[int]:
-    own = db.get_table(sources.SOURCES[kind].table).c.id
+def _resolve_subject_ids(
+    session: Session, kind: Kind, touched: Iterable[tuple[Any, int]]
+) -> list[int]:
+    id_column = db.get_table(sources.SOURCES[kind].table).c.id
     by_column: dict[Any, set[int]] = defaultdict(set)
     for column, value in touched:
         by_column[column].add(value)
-    found = by_column.pop(None, set())
+    subject_ids = by_column.pop(None, set())
     for column, values in by_column.items():
-        found.update(session.scalars(select(own).where(column.in_(values))))
-    return sorted(found)
+        subject_ids.update(session.scalars(select(id_column).where(column.in_(values))))
+    return sorted(subject_ids)
 
 
-def _at_once(ids: list[Any]) -> Iterator[list[Any]]:
+def _split_batches(ids: list[Any]) -> Iterator[list[Any]]:
     return (ids[start : start + _AT_ONCE] for start in range(0, len(ids), _AT_ONCE))
 
 
-def _meant() -> dict[type[Base], list[tuple[Kind, str, Any]]]:
+def _map_affected_kinds() -> dict[type[Base], list[tuple[Kind, str, Any]]]:
     """Return {model: [(kind, the row's attribute, the column on that kind's side)]}."""
-    found: dict[type[Base], list[tuple[Kind, str, Any]]] = defaultdict(list)
+    kinds_by_model: dict[type[Base], list[tuple[Kind, str, Any]]] = defaultdict(list)
     for kind, source in sources.SOURCES.items():
-        found[source.table].append((kind, "id", None))
+        kinds_by_model[source.table].append((kind, "id", None))
         for model, (name, column) in source.parts.items():
             is_own_id = column is getattr(source.table, "id", None)
-            found[model].append((kind, name, None if is_own_id else column))
-    return dict(found)
+            kinds_by_model[model].append((kind, name, None if is_own_id else column))
+    return dict(kinds_by_model)
 
 
-_MEANT = _meant()
+_AFFECTED_KINDS = _map_affected_kinds()
 # On every session, so that services, commands and imports are all covered.
-event.listen(Session, "after_flush", _notice)
+event.listen(Session, "after_flush", _record_flushed_changes)
 event.listen(Session, "before_commit", _index_touched)

@@ -15,10 +15,10 @@ from app.kernel.health import conditions
 from app.kernel.health.checks import read_only_session
 from app.kernel.health.conditions import CheckResult, HealthState
 from app.kernel.text.sensitive import mask_personal_numbers
-from app.site.search.domain import Kind, Told, split_passages
+from app.site.search.domain import Kind, SearchDocument, split_passages
 from app.site.search.models import SearchEntry, SearchFile, SearchFileWord, SearchPassage
 from app.site.search.queries import files as queries
-from app.site.search.services import words_of
+from app.site.search.services import compute_word_weights
 
 _DIGIT_AT_A_BREAK = re.compile(r"[\d§]\n|\n\d")
 
@@ -33,13 +33,17 @@ class IndexedText:
 
 def prepare_text(pages: Iterable[tuple[str, str]], filename: str = "") -> IndexedText:
     """Divide (label, text) into passages, and find their words and those of the file's name."""
-    indexed = IndexedText(words=set(words_of(Told(0, mask_personal_numbers(filename)))))
+    indexed = IndexedText(
+        words=set(compute_word_weights(SearchDocument(0, mask_personal_numbers(filename))))
+    )
     for label, text in pages:
         page = mask_personal_numbers(label)
         for passage in split_passages(text):
-            words = words_of(Told(0, "", text=passage))
+            words = compute_word_weights(SearchDocument(0, "", text=passage))
             if _DIGIT_AT_A_BREAK.search(passage):  # two numbers, or one amount or date
-                words |= words_of(Told(0, "", text=passage.replace("\n", " ")))
+                words |= compute_word_weights(
+                    SearchDocument(0, "", text=passage.replace("\n", " "))
+                )
             indexed.passages.append(
                 {"page": page, "words": f" {' '.join(words)} ", "text": passage}
             )
@@ -53,14 +57,14 @@ def add_text(session: Session, file_id: int, indexed: IndexedText) -> None:
         return
     entry = session.scalar(select(SearchEntry).filter_by(kind=Kind.FILE, subject_id=file_id))
     if entry is None:
-        day = queries.get_day(session, file_id)
+        day = queries.get_file_date(session, file_id)
         entry = SearchEntry(kind=Kind.FILE, subject_id=file_id, day=day)
         session.add(entry)
         session.flush()
-    known = set(session.scalars(select(SearchFileWord.word).filter_by(entry_id=entry.id)))
+    indexed_words = set(session.scalars(select(SearchFileWord.word).filter_by(entry_id=entry.id)))
     words = [
         {"entry_id": entry.id, "word": word, "shared": _count_shared(before, word)}
-        for before, word in pairwise(["", *sorted(indexed.words - known)])
+        for before, word in pairwise(["", *sorted(indexed.words - indexed_words)])
     ]
     if words:
         session.execute(insert(db.get_table(SearchFileWord)), words)

@@ -85,7 +85,7 @@ def read_next_scan() -> bool:
     number, *later = claim.scans_left
     text = problem = ""
     try:
-        text = ocr.read_image(documents.render_scan(documents.flatten(content), number))
+        text = ocr.read_image(documents.render_scan(documents.try_flatten_pdf(content), number))
     except (ocr.OcrError, PdfiumError):
         problem = f"Sidan {number} gick inte att läsa."
     indexed = prepare_text([(f"sidan {number}", text)])

@@ -107,7 +107,7 @@ def test_the_worker_indexes_what_was_autosaved(db_session, office, opened):
     assert db_session.scalar(word) is None
     db_session.commit()
 
-    search.fill_some()
+    search.run_backfill_round()
 
     assert db_session.scalar(word) == "fyrverkeriet"
     assert list_stale(db_session) == []

@@ -86,7 +86,7 @@ def test_pictures_and_an_own_annex_are_frozen_archived_corrected_and_carried_ove
     assert {row["funktion"] for row in document.final.data["underskrifter"]} == {
         *("Ordförande", "Vice ordförande", "Ledamot")
     }
-    archived = papers.bundles(db_session, 2017)[-1].papers[0].others
+    archived = papers.list_bundles(db_session, 2017)[-1].papers[0].others
     assert [other.name for other in archived][-3:] == ["bild-1", "bild-2", "bild-3"]
 
     corrected = writing.begin_correction(db_session, **at, reason="Fel siffra.")
@@ -153,7 +153,7 @@ def test_every_audit_report_is_kept_sent_published_and_archived(
     assert [file["filename"] for file in outbox()[-1].attachments[1:]] == [
         *("Staten.pdf", "Kommunerna.pdf")
     ]
-    archived = papers.bundles(db_session, 2017)[-1].papers[0].others
+    archived = papers.list_bundles(db_session, 2017)[-1].papers[0].others
     assert [other.file for other in archived[-2:]] == [report.file for report in document.audits]
     visitor, ids = new_client(), [report.file_id for report in document.audits]
     paths = [f"/arsredovisningar/2016/arsredovisning/revisionsberattelse/{key}" for key in ids]

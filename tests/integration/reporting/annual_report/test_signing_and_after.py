@@ -18,7 +18,7 @@ from app.reporting.annual_report import notifications, queries, services
 from app.reporting.annual_report.domain import DocumentState, PaperKind
 from app.reporting.annual_report.services import adopting, audits, sending, signing, writing
 from app.site.archive import services as exporting
-from app.site.archive.services.papers import bundles
+from app.site.archive.services.papers import list_bundles
 from tests.factories import year_documents as make
 from tests.factories.people import PASSWORD
 from tests.integration.reporting.annual_report.conftest import REPORT
@@ -238,7 +238,7 @@ def test_books_that_change_are_told_of_and_a_corrected_version_takes_the_whole_w
     assert outbox()[-1].heading.startswith("Rättad årsredovisning 2016")
     assert "i dokumentet" not in office.get("/aret/2016").words
     assert (old.paragraph_label, old.state) == ("§ 7", DocumentState.SIGNED)
-    assert [one.papers[0].notes[1:] for one in bundles(db_session, 2017)] == [
+    assert [one.papers[0].notes[1:] for one in list_bundles(db_session, 2017)] == [
         ("Ersatt av en rättad version 2017-02-15",),
         (),
     ]
@@ -269,7 +269,7 @@ def test_the_sealed_pdf_is_what_is_sent_published_and_archived(
     office, new_client, db_session, world, outbox, tmp_path
 ):
     found = answered(db_session, world, world.members[:1])
-    make_pdfs(db_session, bundles(db_session, 2017))
+    make_pdfs(db_session, list_bundles(db_session, 2017))
     pdf, at = queries.find_sealed_export(db_session, found).file_version, {"document_id": found.id}
     to = [sending.Recipient(one.name, "r@medlem.example", one.id) for one in world.members[:2]]
     sending.send_document(db_session, actor=make.office(world), **at, recipients=to)
@@ -279,7 +279,7 @@ def test_the_sealed_pdf_is_what_is_sent_published_and_archived(
     assert ["protokollsutdrag" in one.body for one in (first, second)] == [False, True]
     assert new_client().get("/arsredovisningar/2016/arsredovisning").mimetype == "application/pdf"
 
-    package = exporting.export(db_session, year=2017, out=tmp_path).package
+    package = exporting.export_package(db_session, year=2017, out=tmp_path).package
     assert [one.path.rpartition("/")[2] for one in package.files] == [
         "arkivexemplar.pdf",
         "original.docx",

@@ -22,7 +22,7 @@ from app.meetings.minutes.services import freezing
 from app.meetings.signing import services as signing
 from app.meetings.signing.queries import find_attested_document
 from app.site.archive import services
-from app.site.archive.services.papers import bundles
+from app.site.archive.services.papers import list_bundles
 from tests.factories import cycle, immediately
 from tests.factories.people import PASSWORD, actor_for
 from tests.integration.site.archive.conftest import make_pdfs
@@ -105,13 +105,13 @@ def year(db_session, world):
     correct(db_session, world, meeting)
     decide_per_capsulam(db_session, world)
     db_session.commit()
-    make_pdfs(db_session, bundles(db_session, 2016))
+    make_pdfs(db_session, list_bundles(db_session, 2016))
     return meeting
 
 
 @pytest.mark.slow
 def test_everything_that_can_be_is_in_the_package(db_session, year, tmp_path):
-    made = services.export(db_session, year=2016, out=tmp_path)
+    made = services.export_package(db_session, year=2016, out=tmp_path)
 
     assert services.verify_package(made.path) == []
     held, question = made.package.aggregations
@@ -139,7 +139,7 @@ def test_everything_that_can_be_is_in_the_package(db_session, year, tmp_path):
 
 
 def test_what_belongs_to_another_year_is_not_there(db_session, year):
-    assert bundles(db_session, 2017) == []
+    assert list_bundles(db_session, 2017) == []
 
 
 def test_an_outside_signature_goes_with_what_it_signs(db_session, world):
@@ -166,7 +166,7 @@ def test_an_outside_signature_goes_with_what_it_signs(db_session, world):
             ),
         )
 
-    [bundle] = bundles(db_session, 2016)
+    [bundle] = list_bundles(db_session, 2016)
 
     assert [other.name for other in bundle.papers[0].others] == [
         "original",
@@ -183,12 +183,12 @@ def test_minutes_attested_before_there_were_documents_with_signatures_get_one(
     _, version = cycle.attested(db_session, world)
     db_session.commit()
     tampering.execute(db_session, "DELETE FROM attested_document")
-    [bundle] = bundles(db_session, 2016)
+    [bundle] = list_bundles(db_session, 2016)
     assert [other.name for other in bundle.papers[0].others] == ["original"]
     monkeypatch.setenv("PATH", "")  # no LibreOffice
     db_session.commit()
 
-    services.prepare(2016)
+    services.generate_missing_pdfs(2016)
 
     db_session.expire_all()
     assert find_attested_document(db_session, version.id) is not None
@@ -199,7 +199,7 @@ def test_a_correction_is_dated_by_the_swedish_day(db_session, world, clock):
     clock.stop(datetime(2016, 11, 21, 23, 30, tzinfo=UTC))
     correct(db_session, world, meeting)
 
-    [bundle] = bundles(db_session, 2016)
+    [bundle] = list_bundles(db_session, 2016)
 
     days = [one.decided_on for one in bundle.papers if one.title == "Rättelse 1"]
     assert days == [date(2016, 11, 22)]

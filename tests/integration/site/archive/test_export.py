@@ -16,7 +16,7 @@ from app.documents.sealing.services import check_seal
 from app.kernel.core.errors import DomainError
 from app.kernel.database import audit_log
 from app.site.archive import services
-from app.site.archive.services.papers import bundles
+from app.site.archive.services.papers import list_bundles
 from tests.integration.site.archive.conftest import make_pdfs
 from tests.support import page_lint
 
@@ -28,12 +28,12 @@ XSD = Path(eark_validator.__file__).parent / "ipxml" / "resources" / "schema"
 @pytest.fixture
 def ready(db_session, year):
     """The year with every PDF made."""
-    make_pdfs(db_session, bundles(db_session, 2016))
+    make_pdfs(db_session, list_bundles(db_session, 2016))
     return db_session
 
 
 def export(session, out, **values):
-    made = services.export(session, year=2016, out=out, **values)
+    made = services.export_package(session, year=2016, out=out, **values)
     session.commit()
     return made
 
@@ -226,7 +226,7 @@ def test_an_incomplete_package_says_so_in_its_name_and_everywhere(db_session, ye
 
 def test_a_year_without_documents_has_no_package(db_session, world, tmp_path):
     with pytest.raises(DomainError, match=r"archive\.nothing"):
-        services.export(db_session, year=2016, out=tmp_path)
+        services.export_package(db_session, year=2016, out=tmp_path)
 
 
 def test_a_folder_that_is_no_package_is_left_alone(ready, tmp_path):
@@ -242,7 +242,7 @@ def test_a_folder_that_is_no_package_is_left_alone(ready, tmp_path):
 
 
 def test_a_package_that_breaks_its_schema_is_not_kept(ready, tmp_path, monkeypatch):
-    monkeypatch.setattr(services.texts, "erms", lambda _package: b"<erms/>")
+    monkeypatch.setattr(services.texts, "render_erms", lambda _package: b"<erms/>")
 
     with pytest.raises(DomainError, match=r"archive\.faulty"):
         export(ready, tmp_path)

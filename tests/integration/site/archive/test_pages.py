@@ -7,7 +7,7 @@ from app.kernel.core.actor import Role
 from app.kernel.core.hooks import tasks
 from app.kernel.database import audit_chain
 from app.site.archive import services
-from app.site.archive.services.papers import bundles
+from app.site.archive.services.papers import list_bundles
 from tests.factories import cycle
 from tests.integration.site.archive.conftest import make_pdfs
 from tests.support import tampering
@@ -36,9 +36,9 @@ def test_before_the_first_check_the_page_says_what_is_needed(office):
 def test_the_page_shows_the_check_the_seal_and_the_packages(office, db_session, year, tmp_path):
     audit_chain.seal_new_rows(db_session)
     check(db_session)
-    make_pdfs(db_session, bundles(db_session, 2016))
-    made = services.export(db_session, year=2016, out=tmp_path)
-    services.note_export(db_session, actor=None, exported=made)
+    make_pdfs(db_session, list_bundles(db_session, 2016))
+    made = services.export_package(db_session, year=2016, out=tmp_path)
+    services.log_export(db_session, actor=None, exported=made)
     db_session.commit()
     head = audit_chain.get_head(db_session)
 

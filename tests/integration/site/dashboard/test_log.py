@@ -13,7 +13,7 @@ from app.funding.rulings.services import frame
 from app.kernel.core.actor import Role
 from app.reporting.annual_report.domain import PaperKind
 from app.reporting.annual_report.services import writing
-from app.site.dashboard.queries import log
+from app.site.dashboard.queries import list_year_activities
 from tests.factories import cycle, year_documents
 from tests.factories.people import create_world
 
@@ -51,7 +51,7 @@ def test_the_log_names_the_document_and_the_file(db_session, clock):
     year_documents.book(db_session, world)
     year_documents.written(db_session, world)
 
-    about = {one.sentence: one.about for one in log(db_session, 2017)}
+    about = {one.sentence: one.about for one in list_year_activities(db_session, 2017)}
 
     assert about["började på delårsrapport 2016"] == ""
     assert about["började använda bokföringen för 2016"] == "bok.se"

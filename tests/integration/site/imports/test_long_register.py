@@ -11,10 +11,10 @@ from app.association.register import services as register_services
 from app.association.register.domain import build_counter_name
 from app.association.register.models import Case
 from app.kernel.database import audit_log, counters, outages
-from app.site.imports.domain import moves
+from app.site.imports.domain import drafts
 from app.site.imports.models import Move
-from app.site.imports.queries import context
-from app.site.imports.services import KINDS, drafting, progress, saving, taking_back
+from app.site.imports.queries import load_import_context
+from app.site.imports.services import KINDS, drafting, progress, saving, undo
 from app.site.imports.services import register as register_import
 from app.site.imports.services.reading import read_file
 from tests.factories.moving import bring
@@ -30,9 +30,11 @@ FILE = """Dnr;Ärendemening;Datum;In/Ut;Från/Till;Innehåll;Avslutat;Sekretess
 
 
 def save(session):
-    reading = read_file("diarium.csv", FILE.encode(), context(session), KINDS["register"])
-    move = drafting.add(session, actor=None, readings=[reading])
-    saving.save(session, actor=None, move=move)
+    reading = read_file(
+        "diarium.csv", FILE.encode(), load_import_context(session), KINDS["register"]
+    )
+    move = drafting.add_to_draft(session, actor=None, readings=[reading])
+    saving.save_import(session, actor=None, move=move)
     return move
 
 
@@ -65,7 +67,7 @@ def test_cases_get_their_records_log_and_counters_and_can_be_taken_back(
         assert record.serial == 3
         attempt.rollback()
 
-    taking_back.take_back(db_session, actor=None, move_id=move.id)
+    undo.undo_import(db_session, actor=None, move_id=move.id)
 
     assert register.list_case_numbers(db_session) == []
     assert counters.get_last(db_session, build_counter_name(2015)) == 0
@@ -76,7 +78,7 @@ def test_a_long_import_blocks_others_on_sqlite(db_session, office, monkeypatch):
     move = db_session.scalars(select(Move)).one()
     assert "får andra vänta" not in office.get(f"/forbundet/flytta-in/{move.id}").words
 
-    monkeypatch.setattr(moves, "AT_ONCE", 5)
+    monkeypatch.setattr(drafts, "MAX_SYNCHRONOUS_ROWS", 5)
 
     assert "får andra vänta" in office.get(f"/forbundet/flytta-in/{move.id}").words
 

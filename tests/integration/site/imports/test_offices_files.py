@@ -11,9 +11,9 @@ from sqlalchemy import Select, func, select
 
 from app.kernel.database.append_only import SEALED_TABLES
 from app.kernel.database.db import Base
-from app.site.imports.domain import moves
+from app.site.imports.domain import drafts
 from app.site.imports.models import MovePart
-from app.site.imports.queries import follows_by_itself
+from app.site.imports.queries import is_derived_table
 from app.site.imports.services import KINDS
 from tests.factories.moving import DATA, bring, press
 
@@ -35,7 +35,7 @@ def counting() -> Select:
     counts = (
         select(func.count()).select_from(table).scalar_subquery().label(table.name)
         for table in Base.metadata.tables.values()
-        if table.name not in {*SEALED_TABLES, "document"} and not follows_by_itself(table.name)
+        if table.name not in {*SEALED_TABLES, "document"} and not is_derived_table(table.name)
     )
     return select(*counts)
 
@@ -51,7 +51,7 @@ def test_a_file_is_understood_and_saved_once(app, db_session, office, kind, path
     before = rows(db_session)
 
     part = db_session.scalars(select(MovePart)).one()
-    shown = [moves.restored(KINDS[kind].by_name, row) for row in part.rows]
+    shown = [drafts.deserialize_row(KINDS[kind].by_name, row) for row in part.rows]
     assert part.kind == kind
     assert KINDS[kind].as_json(shown) == expected(path)
     db_session.commit()

@@ -20,9 +20,9 @@ from app.kernel.core.errors import DomainError
 from app.kernel.core.settings import settings
 from app.kernel.database.db import Base
 from app.meetings.legacy_minutes.models import EarlierMinutes
-from app.site.imports.domain import moves
+from app.site.imports.domain import drafts
 from app.site.imports.models import Move
-from app.site.imports.services import KINDS, drafting, saving, taking_back
+from app.site.imports.services import KINDS, drafting, saving, undo
 from app.site.imports.services.reading import Reading
 from tests.factories import people
 from tests.factories.moving import BOARD_LIST, DATA, START, bring, press
@@ -156,24 +156,24 @@ def test_what_cannot_be_read_is_named_and_the_rest_goes_on(db_session, office):
 def test_a_draft_is_gone_when_it_is_given_up_or_forgotten(db_session, clock, office):
     given_up, forgotten = (bring(office, text=HEAD + ASA).request.path for _ in range(2))
     office.post(f"{given_up}/avbryt")
-    drafting.discard_forgotten(db_session)
+    drafting.discard_stale_drafts(db_session)
     assert [office.get(one).status_code for one in (given_up, forgotten)] == [404, 200]
 
-    clock.move(days=moves.DRAFT_DAYS + 1)
-    drafting.discard_forgotten(db_session)
+    clock.move(days=drafts.DRAFT_DAYS + 1)
+    drafting.discard_stale_drafts(db_session)
     assert db_session.scalar(select(Move)) is None
 
 
 @pytest.fixture
 def soon_long(monkeypatch):
     """Let a list be long at 25 rows, and a page full at 10: the same paths as with hundreds."""
-    monkeypatch.setattr(moves, "AT_ONCE", 25)
-    monkeypatch.setattr(moves, "_ON_A_PAGE", 10)
+    monkeypatch.setattr(drafts, "MAX_SYNCHRONOUS_ROWS", 25)
+    monkeypatch.setattr(drafts, "_ROWS_PER_PAGE", 10)
 
 
 @pytest.mark.both_databases
 def test_a_long_list_has_pages_and_is_saved_by_the_worker(db_session, office, soon_long):
-    many = "".join(f"Åsa;Ek{n};a{n}@b.example;\n" for n in range(moves.AT_ONCE))
+    many = "".join(f"Åsa;Ek{n};a{n}@b.example;\n" for n in range(drafts.MAX_SYNCHRONOUS_ROWS))
     review = bring(office, text=f"Förnamn;Efternamn;E-post;Uppdrag\n{many}Bo;Alm;;Ledamot\n")
     assert "Sida 1 av 3" in review.words
     assert "Personer: 26." in review.words
@@ -181,14 +181,14 @@ def test_a_long_list_has_pages_and_is_saved_by_the_worker(db_session, office, so
     waiting = press(office, review)
     assert "Sparar: 0 av 26 rader" in waiting.words
     db_session.commit()
-    saving.save_next()
+    saving.save_next_queued_import()
     refused = office.get(f"{waiting.request.path}?sida=3")
     assert "Bo Alm: Välj vilken medlem" in refused.words
     assert names(db_session) == []
 
     press(office, refused, **{"25.member_organisation": "tallvik"})
     db_session.commit()
-    saving.save_next()
+    saving.save_next_queued_import()
     assert "26 nya." in office.get(waiting.request.path).words
 
 
@@ -298,7 +298,7 @@ def test_a_seat_that_somebody_has_worked_by_keeps_its_import_but_a_second_one_do
     assert office.post(f"{own}/ta-tillbaka").status_code == 303
     assert office.get(f"{own}/ta-tillbaka").location == own
     with pytest.raises(DomainError, match="not_saved"):
-        taking_back.take_back(db_session, actor=None, move_id=int(own.rpartition("/")[2]))
+        undo.undo_import(db_session, actor=None, move_id=int(own.rpartition("/")[2]))
 
 
 def test_a_scan_and_too_many_files_are_refused(db_session, office):
@@ -306,9 +306,9 @@ def test_a_scan_and_too_many_files_are_refused(db_session, office):
     scan.showPage()
     assert "är inskannad" in bring(office, ("a.pdf", scan.getpdfdata()), kind="people").words
 
-    readings = [Reading("a", refusal="b")] * (moves.MOST_FILES + 1)
+    readings = [Reading("a", refusal="b")] * (drafts.MAX_FILES + 1)
     with pytest.raises(DomainError, match="too_many"):
-        drafting.add(db_session, actor=None, readings=readings)
+        drafting.add_to_draft(db_session, actor=None, readings=readings)
 
 
 def test_a_page_keeps_its_corrections_and_leaves_the_other_pages_alone(office, soon_long):
@@ -378,20 +378,20 @@ def test_the_command_says_what_a_file_or_a_folder_is_instead(app, tmp_path):
 
 
 def test_progress_is_told_before_any_file_has_been_stored(db_session, office, soon_long):
-    many = "".join(f"Åsa;Ek{n};a{n}@b.example\n" for n in range(moves.AT_ONCE + 1))
+    many = "".join(f"Åsa;Ek{n};a{n}@b.example\n" for n in range(drafts.MAX_SYNCHRONOUS_ROWS + 1))
     press(office, bring(office, text=f"Förnamn;Efternamn;E-post\n{many}"))
     move_id, seen = db_session.scalars(select(Move.id)).one(), set()
     db_session.commit()
     settings().storage_dir.rmdir()
 
     def look(*_given):
-        seen.add(saving.progress(move_id))
+        seen.add(saving.count_processed_rows(move_id))
 
     event.listen(Session, "before_commit", look)
-    saving.save_next()
+    saving.save_next_queued_import()
     event.remove(Session, "before_commit", look)
 
-    assert moves.AT_ONCE in seen
+    assert drafts.MAX_SYNCHRONOUS_ROWS in seen
 
 
 def test_what_every_row_lacks_is_typed_once(office):
@@ -429,7 +429,7 @@ def test_a_file_that_was_too_large_to_send_is_named_among_those_that_were_not_re
 def left_to_the_worker(session, office):
     review = bring(office, text=HEAD + ASA)
     move = session.scalars(select(Move)).one()
-    move.state = moves.MoveState.SAVING
+    move.state = drafts.MoveState.SAVING
     session.commit()
     return review.request.path, move.id
 
@@ -446,23 +446,23 @@ def test_an_import_waits_out_a_full_disk_and_is_a_draft_again_after_a_fault(db_s
 
     failing_once(OSError(errno.ENOSPC, "No space left on device"))
     with pytest.raises(OSError, match="No space"):
-        saving.save_next()
+        saving.save_next_queued_import()
     assert "Sparar: 0 av 1" in office.get(path).words
 
     db_session.commit()
     failing_once(ZeroDivisionError())
-    saving.save_next()
+    saving.save_next_queued_import()
     assert office.get(path).heading == "Granska importen"
     assert names(db_session) == []
 
 
 def test_a_second_worker_changes_nothing_in_an_import_that_is_saved(db_session, office):
     path, move_id = left_to_the_worker(db_session, office)
-    saving.save_next()
+    saving.save_next_queued_import()
 
-    saving.save_next()
-    saving._save_waiting(move_id)
-    saving.keep_refusals(db_session, move_id=move_id, error=DomainError("moving_in.failed"))
+    saving.save_next_queued_import()
+    saving._save_queued_import(move_id)
+    saving.store_save_errors(db_session, move_id=move_id, error=DomainError("moving_in.failed"))
 
     assert "1 ny." in office.get(path).words
 
@@ -475,15 +475,15 @@ def test_corrections_touch_only_the_rows_that_were_sent(db_session, office):
     before = people.rows
 
     given = {
-        f"{register.id}-1": moves.RowCorrection({"heading": "Planen"}, left_out=False),
-        f"{register.id}-1-1": moves.RowCorrection({}, left_out=True),
+        f"{register.id}-1": drafts.RowCorrection({"heading": "Planen"}, left_out=False),
+        f"{register.id}-1-1": drafts.RowCorrection({}, left_out=True),
     }
-    drafting.correct(db_session, move_id=move.id, given=given)
+    drafting.save_corrections(db_session, move_id=move.id, corrections=given)
 
-    case = moves.restored(KINDS["register"].by_name, register.rows[1])
+    case = drafts.deserialize_row(KINDS["register"].by_name, register.rows[1])
     assert (case["heading"], people.rows) == ("Planen", before)
     assert [one.left_out for one in case.children] == [False, True]
-    assert not list(moves.faults(KINDS["register"].by_name, case))
+    assert not list(drafts.list_faults(KINDS["register"].by_name, case))
 
 
 @pytest.mark.both_databases

@@ -303,8 +303,8 @@ def test_the_years_archive_has_the_file_as_it_came(db_session, office, tmp_path)
     import_minutes(office, MINUTES)
     db_session.commit()
 
-    assert archive.prepare(2025) == 0
-    made = archive.export(db_session, year=2025, out=tmp_path)
+    assert archive.generate_missing_pdfs(2025) == 0
+    made = archive.export_package(db_session, year=2025, out=tmp_path)
 
     assert made.package.missing == ()
     assert [one.read_bytes() for one in made.path.rglob("original.*")] == [MINUTES.read_bytes()]

@@ -61,7 +61,7 @@ def test_nothing_begins_before_the_button_is_pressed(client, db_session, world, 
 
     assert client.get(link).status_code == 200  # as a mail scanner does
     cycle.attested(db_session, world)
-    services.queue_letters(db_session)
+    services.queue_notice_emails(db_session)
 
     assert letter.recipient == EVA
     assert [one.recipient for one in outbox()].count(EVA) == 1
@@ -76,7 +76,7 @@ def test_each_notice_is_one_letter_that_leads_to_it(
     meeting, _ = cycle.attested(db_session, world)
     before = len(outbox())
     for _ in range(3):
-        services.queue_letters(db_session)
+        services.queue_notice_emails(db_session)
         db_session.flush()
 
     [letter] = outbox()[before:]
@@ -94,13 +94,13 @@ def test_a_notice_put_up_anew_is_told_of_with_its_new_last_day(
     postpone_local_members(db_session, world)
     clock.move(hours=1)
     meeting, _ = cycle.attested(db_session, world)
-    services.queue_letters(db_session)
+    services.queue_notice_emails(db_session)
     [posting] = queries.list_meeting_postings(db_session, meeting.id)
     about = {"actor": cycle.office(world), "meeting_id": meeting.id, "posting_id": posting.id}
     notice_board.mark_broken(db_session, **about)
     clock.move(days=1)
     notice_board.repost_notice(db_session, posted_on=now.today(), **about)
-    services.queue_letters(db_session)
+    services.queue_notice_emails(db_session)
 
     told = [one.body.partition("Sista dagen")[2] for one in outbox()[-2:]]
     assert told[0].startswith(f" att överklaga är den {long_date(posting.last_day)}.")
@@ -124,11 +124,11 @@ def test_who_leaves_is_forgotten_with_the_letters(client, db_session, following,
 def test_an_address_that_nobody_confirms_is_forgotten(client, db_session, world, outbox, clock):
     ask(client)
     clock.move(days=2)
-    services.tidy(db_session)
+    services.delete_lapsed_subscriptions(db_session)
     assert subscriptions(db_session) == 1
 
     clock.move(days=2)
-    services.tidy(db_session)
+    services.delete_lapsed_subscriptions(db_session)
 
     assert subscriptions(db_session) == 0
     assert outbox() == []
@@ -136,7 +136,7 @@ def test_an_address_that_nobody_confirms_is_forgotten(client, db_session, world,
 
 def test_an_address_that_refuses_letters_is_forgotten(db_session, following, outbox):
     mail_outbox.mark_refused(outbox()[-1], "550 finns inte")
-    services.tidy(db_session)
+    services.delete_lapsed_subscriptions(db_session)
 
     assert subscriptions(db_session) == 0
 
@@ -175,10 +175,10 @@ def test_an_association_that_sends_no_letters_asks_for_no_addresses(
 
     assert ASK not in client.get("/beslut").text
     assert client.get(ASK).status_code == 404
-    services.tidy(db_session)
+    services.delete_lapsed_subscriptions(db_session)
     assert subscriptions(db_session) == 0
     with pytest.raises(DomainError, match=r"decisions\.by_mail_off"):
-        services.ask(db_session, email=EVA, place="")
+        services.request_subscription(db_session, email=EVA, network="")
 
 
 def test_the_key_in_a_letter_is_hidden_where_letters_are_kept(db_session, following, outbox):
@@ -194,15 +194,15 @@ def test_a_second_yes_changes_nothing_and_only_newer_notices_are_mailed(
 ):
     cycle.attested(db_session, world)
     clock.move(minutes=1)
-    services.ask(db_session, email=EVA, place="")
+    services.request_subscription(db_session, email=EVA, network="")
     key = db_session.scalars(select(Subscription.key)).one()
-    services.confirm(db_session, key=key)
+    services.confirm_subscription(db_session, key=key)
     clock.move(minutes=1)
     cycle.attested(db_session, world, cycle.HELD.replace(day=25))
     clock.move(minutes=1)
 
-    services.confirm(db_session, key=key)
-    services.queue_letters(db_session)
+    services.confirm_subscription(db_session, key=key)
+    services.queue_notice_emails(db_session)
 
     _, letter = (one for one in outbox() if one.recipient == EVA)
     assert "25 november" in letter.heading

@@ -28,7 +28,7 @@ from app.site.record_requests import services as requests
 from app.site.record_requests.domain import Answer, Delivery, Outcome
 from app.site.record_requests.services.answering import answer_request
 from app.site.retention import queries, services
-from app.site.retention.domain import Term, word_plan_line
+from app.site.retention.domain import Term, describe_plan_line
 from app.site.retention.domain.kinds import KINDS, Disposable
 from app.site.retention.queries import due
 from app.site.retention.services import disposing
@@ -71,15 +71,15 @@ def dispose_all(db_session, world, director, clock):
         services.set_term(db_session, actor=director, key=key, term=term)
         audit_chain.seal_new_rows(db_session)
         clock.stop(f"{2017 + term.years}-12-31T23:30")
-        assert due.list_due(db_session, key, term) == []
+        assert due.list_due_items(db_session, key, term) == []
         clock.stop(f"{2018 + term.years}-01-01T00:30")
-        ids = [item.id for item in due.list_due(db_session, key, term)]
+        ids = [item.id for item in due.list_due_items(db_session, key, term)]
         credentials = strong(db_session, world.director, PASSWORD)
-        disposing.dispose(
+        disposing.dispose_items(
             db_session, actor=director, key=key, item_ids=ids, credentials=credentials
         )
         db_session.commit()
-        assert due.list_due(db_session, key, term) == []
+        assert due.list_due_items(db_session, key, term) == []
         db_session.commit()
         return ids
 
@@ -93,7 +93,7 @@ def test_rule_o7_nothing_goes_without_a_term_and_a_person(
     ongoing = add_letter(is_closed=False)
     page = f"{PATH}/ovriga-arenden/gallra"
     with pytest.raises(DomainError, match="no_term"):
-        disposing.dispose(
+        disposing.dispose_items(
             db_session, actor=director, key=Disposable.OTHER_CASES, item_ids=[1], credentials={}
         )
     term = {"years": "1", "decision": TERM.decision, "decided_on": "2017-01-20"}
@@ -199,7 +199,7 @@ def test_a_payment_request_is_due_only_when_handled_and_is_never_ticked_in_advan
     term = TERM._replace(years=7)
     services.set_term(db_session, actor=director, key=Disposable.PAYMENTS, term=term)
     clock.stop("2025-01-02T10:00")
-    assert due.list_due(db_session, Disposable.PAYMENTS, term) == []
+    assert due.list_due_items(db_session, Disposable.PAYMENTS, term) == []
 
     requesting.refuse_request(
         db_session, actor=director, row=request, version=request.version_id, note="Sen"
@@ -212,7 +212,7 @@ def test_a_payment_request_is_due_only_when_handled_and_is_never_ticked_in_advan
 
 
 def test_the_plan_proposes_only_what_waits_for_a_decision():
-    lines = {kind.name: word_plan_line(kind, {Disposable.EMAILS: TERM})[1] for kind in KINDS}
+    lines = {kind.name: describe_plan_line(kind, {Disposable.EMAILS: TERM})[1] for kind in KINDS}
 
     assert lines["Skickad e-post"] == TERM.citation
     assert lines["Kallelser"] == "Förslag"
@@ -303,5 +303,5 @@ def test_a_disposal_is_confirmed_with_eid(
 
     provider.visit(office, path, office.get(path).form() | {"item_ids": record.id})
 
-    assert due.list_due(db_session, key, TERM) == []
+    assert due.list_due_items(db_session, key, TERM) == []
     assert len(db_session.scalars(select(Erasure)).all()) == 1

@@ -36,7 +36,9 @@ def find(db_session, world):
 
     def do(text: str, *kinds: Kind, page: int = 1) -> list[tuple[Kind, str]]:
         db_session.commit()
-        found = queries.find(db_session, actor, queries.wanted(db_session, text), kinds, page=page)
+        found = queries.search_index(
+            db_session, actor, queries.parse_query(db_session, text), kinds, page=page
+        )
         assert found.numbers.total() >= len(found.hits)
         return [(kind, told.heading) for kind, told in found.hits]
 
@@ -148,26 +150,26 @@ def test_every_word_must_be_there_and_the_newest_comes_first(db_session, find):
 
 def test_pages_and_numbers_count_all_that_is_found(db_session, world, find):
     owner = case(db_session, "Ärende")
-    for number in range(queries.PAGE + 5):
+    for number in range(queries.PAGE_SIZE + 5):
         record(db_session, owner, f"Kvartalsrapport nummer {number}")
     case(db_session, "Kvartalsrapporter")
 
     pages = [find("kvartalsrapport", page=page) for page in (1, 2, 3)]
     actor = world.actor(world.director, Role.DIRECTOR)
-    words = queries.wanted(db_session, "kvartalsrapporterna")
-    found = queries.find(db_session, actor, words, [Kind.CASE])
+    words = queries.parse_query(db_session, "kvartalsrapporterna")
+    found = queries.search_index(db_session, actor, words, [Kind.CASE])
 
     assert [len(page) for page in pages] == [30, 6, 0]
     assert len(set(pages[0]) | set(pages[1])) == 36
     assert found.numbers == {Kind.RECORD: 35, Kind.CASE: 1}
     assert [kind for kind, _ in found.hits] == [Kind.CASE]
-    assert queries.find(db_session, None, words, [Kind.CASE]) == ([], {})
+    assert queries.search_index(db_session, None, words, [Kind.CASE]) == ([], {})
 
 
 def test_what_holds_many_forms_of_a_word_pushes_nothing_off_the_page(db_session, find):
     owner = case(db_session, "Ärende")
     many = "samråd samtal samverkan samarbete samordning samsyn samling"
-    for number in range(queries.PAGE + 1):
+    for number in range(queries.PAGE_SIZE + 1):
         record(db_session, owner, f"{many} {number}")
 
     first, second = (find("sam", Kind.RECORD, page=page) for page in (1, 2))
@@ -217,10 +219,10 @@ def test_a_draft_is_found_by_those_who_write_it_alone(db_session, world, find):
 
     assert find("hemligt") == []
     db_session.commit()
-    words = queries.wanted(db_session, "hemligt")
+    words = queries.parse_query(db_session, "hemligt")
     own = people.Actor(1, applicant.id, applicant.name, frozenset({(Role.APPLICANT, None)}))
-    assert queries.find(db_session, own, words).numbers == {Kind.APPLICATION: 1}
-    assert queries.find(db_session, None, words).numbers == {}
+    assert queries.search_index(db_session, own, words).numbers == {Kind.APPLICATION: 1}
+    assert queries.search_index(db_session, None, words).numbers == {}
 
 
 def test_what_was_there_before_the_index_comes_into_it(app, db_session, find, monkeypatch):
@@ -231,19 +233,19 @@ def test_what_was_there_before_the_index_comes_into_it(app, db_session, find, mo
     for table in (SearchWord, SearchEntry):
         db_session.execute(delete(table))
     assert find("gammalt") == []
-    assert not queries.whole(db_session)
+    assert not queries.is_backfill_complete(db_session)
     db_session.commit()
 
-    assert services.fill(most=1) > 0  # the worker's round ends, and the next goes on
-    assert not queries.whole(db_session)
+    assert services.backfill(limit=1) > 0  # the worker's round ends, and the next goes on
+    assert not queries.is_backfill_complete(db_session)
     db_session.commit()
-    services.fill_some()
+    services.run_backfill_round()
 
     assert len(find("gammalt")) == 3
-    assert queries.whole(db_session)
+    assert queries.is_backfill_complete(db_session)
     assert set(db_session.scalars(select(SearchFilling.kind))) == set(Kind) - {Kind.FILE}
     db_session.commit()
-    assert services.fill() == 0
+    assert services.backfill() == 0
 
 
 def test_the_order_is_the_same_whatever_was_indexed_first(db_session, find):
@@ -255,7 +257,7 @@ def test_the_order_is_the_same_whatever_was_indexed_first(db_session, find):
     for table in (SearchWord, SearchEntry):
         db_session.execute(delete(table))
     for number in numbers:
-        services.index(db_session, Kind.CASE, [number])
+        services.reindex(db_session, Kind.CASE, [number])
 
     assert find("kursplan") + find("kurs plan") == before
     assert len(before) == 6

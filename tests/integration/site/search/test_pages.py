@@ -82,7 +82,7 @@ def test_the_page_says_so_while_the_index_is_being_filled(office, db_session):
     assert "Sökindexet uppdateras" in office.get("/sok").words
     db_session.commit()
 
-    services.fill()
+    services.backfill()
 
     assert "Sökindexet uppdateras" not in office.get("/sok").words
 

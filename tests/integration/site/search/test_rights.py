@@ -14,10 +14,10 @@ from app.association.organisation.models import Body
 from app.kernel.core import clock as kernel_clock
 from app.kernel.core.actor import Actor
 from app.site.search import routes, services
-from app.site.search.domain import Kind, Told
+from app.site.search.domain import Kind, SearchDocument
 from app.site.search.models import SearchEntry, SearchWord
 from app.site.search.queries import sources
-from app.site.search.queries.readable import readable
+from app.site.search.queries.readable import map_readable_ids
 from tests.support import people
 from tests.support.html_client import Page
 
@@ -25,16 +25,16 @@ from tests.support.html_client import Page
 ONCE = {Kind.ITEM, Kind.SUMMONS, Kind.PUBLISHED}
 
 
-def everything(session: Session) -> Iterator[tuple[Kind, Told]]:
+def everything(session: Session) -> Iterator[tuple[Kind, SearchDocument]]:
     for kind, source in sources.SOURCES.items():
         ids = session.scalars(select(source.table.__table__.c.id)).all()
-        for told in sources.read(session, kind, ids).values():
+        for told in sources.load_documents(session, kind, ids).values():
             yield kind, told
 
 
 def may_find(session: Session, actor: Actor | None) -> set[tuple[Kind, int]]:
     bodies = tuple(session.scalars(select(Body.id).order_by(Body.id)))
-    asked = readable(actor, bodies, kernel_clock.today())
+    asked = map_readable_ids(actor, bodies, kernel_clock.today())
     found = set()
     asked.pop(Kind.FILE, None)  # test_files.py tries these
     for kind, ids in asked.items():
@@ -66,7 +66,9 @@ def test_one_finds_what_ones_pages_show_and_nothing_else(demonstrated, who):
         found = may_find(session, actor)
         things = list(everything(session))
     with demonstrated.test_request_context():
-        addresses = {(kind, told.id): routes._hit(kind, told, []).href for kind, told in things}
+        addresses = {
+            (kind, told.id): routes._build_hit(kind, told, []).href for kind, told in things
+        }
 
     pages: dict[str, str] = {}
     wrong = []
@@ -90,7 +92,10 @@ def test_the_index_holds_what_everything_says(demonstrated):
         rows = select(SearchEntry.kind, SearchEntry.subject_id, SearchWord.word, SearchWord.weight)
         for kind, number, word, weight in session.execute(rows.join_from(SearchEntry, SearchWord)):
             stored.setdefault((Kind(kind), number), {})[word] = weight
-        said = {(kind, told.id): services.words_of(told) for kind, told in everything(session)}
+        said = {
+            (kind, told.id): services.compute_word_weights(told)
+            for kind, told in everything(session)
+        }
 
     assert stored == said
     assert len(stored) > 300

@@ -9,11 +9,11 @@ import pytest
 from app.site.archive.domain import (
     AggregationFacts,
     PackageFacts,
-    folder_of,
-    identifier_of,
-    package_name,
-    slug,
-    written,
+    compute_stable_uuid,
+    format_meeting_folder,
+    format_package_name,
+    format_xml_datetime,
+    slugify,
 )
 
 
@@ -30,30 +30,35 @@ from app.site.archive.domain import (
     ],
 )
 def test_a_name_holds_only_what_every_file_system_knows(text, expected):
-    assert slug(text) == expected
+    assert slugify(text) == expected
 
 
 def test_a_package_is_named_after_its_owner_and_year():
-    assert package_name("222000-1933", 2016) == "arkiv-222000-1933-2016"
-    assert package_name("", 2016) == "arkiv-forbundet-2016"
-    assert package_name("222000-1933", 2016, complete=False).endswith("-2016-ofullstandigt")
+    assert format_package_name("222000-1933", 2016) == "arkiv-222000-1933-2016"
+    assert format_package_name("", 2016) == "arkiv-forbundet-2016"
+    assert format_package_name("222000-1933", 2016, complete=False).endswith("-2016-ofullstandigt")
 
 
 def test_the_same_thing_has_the_same_identifier_and_no_other_has_it():
-    one = identifier_of("222000-1933", "minutes_version 3")
+    one = compute_stable_uuid("222000-1933", "minutes_version 3")
 
-    assert one == identifier_of("222000-1933", "minutes_version 3")
-    assert one != identifier_of("222000-1933", "minutes_version 4")
-    assert one != identifier_of("222000-1934", "minutes_version 3")
+    assert one == compute_stable_uuid("222000-1933", "minutes_version 3")
+    assert one != compute_stable_uuid("222000-1933", "minutes_version 4")
+    assert one != compute_stable_uuid("222000-1934", "minutes_version 3")
 
 
 def test_a_meeting_lies_in_its_month():
-    assert folder_of(date(2016, 11, 18), "Styrelsen") == "data/2016-11/2016-11-18-styrelsen"
+    assert (
+        format_meeting_folder(date(2016, 11, 18), "Styrelsen")
+        == "data/2016-11/2016-11-18-styrelsen"
+    )
 
 
 def test_months_come_in_order_whatever_the_order_of_the_meetings():
     meetings = tuple(
-        AggregationFacts(str(day), "Möte", "Styrelsen", day, "", folder_of(day, "x"), ())
+        AggregationFacts(
+            str(day), "Möte", "Styrelsen", day, "", format_meeting_folder(day, "x"), ()
+        )
         for day in (date(2016, 11, 18), date(2016, 2, 12), date(2016, 11, 4))
     )
     package = PackageFacts("p", 2016, "F", "1", datetime(2017, 1, 1, tzinfo=UTC), meetings)
@@ -61,4 +66,4 @@ def test_months_come_in_order_whatever_the_order_of_the_meetings():
     found = {month.month: [one.held_on.day for one in own] for month, own in package.months.items()}
     assert list(found.items()) == [(2, [12]), (11, [4, 18])]
     assert list(package.files) == []
-    assert package.moment == written(package.made_at) == "2017-01-01T00:00:00Z"
+    assert package.moment == format_xml_datetime(package.made_at) == "2017-01-01T00:00:00Z"

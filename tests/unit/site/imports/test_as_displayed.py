@@ -3,7 +3,7 @@
 import pytest
 
 from app.site.imports import documents
-from app.site.imports.domain.rows import Context, taken
+from app.site.imports.domain.rows import Context, list_included_rows
 from app.site.imports.services import calendar, initiatives, register
 from app.site.imports.services.reading import read_file
 from tests.factories.office_xml import excel_file, paragraph, run, table, word_file
@@ -18,7 +18,7 @@ REGISTER = [
 
 
 def read(module, content):
-    return module.KIND.rows(documents.read("fil", content), Context())
+    return module.KIND.rows(documents.read_source("fil", content), Context())
 
 
 @pytest.mark.parametrize(
@@ -49,11 +49,11 @@ def test_a_struck_row_of_the_register_is_left_out_and_a_hidden_one_is_pointed_ou
 
     rows = read(register, excel_file(REGISTER, change))
 
-    first, last = taken(rows, "case")
+    first, last = list_included_rows(rows, "case")
     assert (first["number"], last["number"]) == ("2025/1", "2025/3")
-    assert [record["content"] for record in last.of("record")] == ["Original"]
+    assert [record["content"] for record in last.list_children("record")] == ["Original"]
     assert [row["number"] for row in rows if row.left_out] == ["2025/2"]
-    assert "rad 2 dold" in documents.read("fil", excel_file(REGISTER, change)).remarks[0]
+    assert "rad 2 dold" in documents.read_source("fil", excel_file(REGISTER, change)).remarks[0]
     assert not any(row.doubts for row in read(register, excel_file(REGISTER)))
 
 
@@ -66,7 +66,7 @@ def test_a_struck_row_in_word_is_offered_and_quoted():
     rows = read(register, word_file(table(*cells)))
 
     assert [row["number"] for row in rows if row.left_out] == ["2025/2"]
-    assert "”Fel”" in documents.read("fil", word_file(table(*cells))).remarks[0]
+    assert "”Fel”" in documents.read_source("fil", word_file(table(*cells))).remarks[0]
 
 
 @pytest.mark.parametrize(

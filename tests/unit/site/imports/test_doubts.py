@@ -21,7 +21,7 @@ from tests.unit.site.imports.test_other_shapes import told
 def of_file(kind, file):
     saved = BytesIO()
     file.save(saved)
-    return KINDS[kind].rows(documents.read("fil", saved.getvalue()), Context())
+    return KINDS[kind].rows(documents.read_source("fil", saved.getvalue()), Context())
 
 
 def workbook(*rows):
@@ -149,7 +149,7 @@ def test_the_tenth_case_is_not_the_first():
 
 def paragraphs(text):
     (row,) = told("minutes", f"Protokoll 2025-10-17\n{text}")
-    return [(one["heading"], one["clauses"], *one.doubts) for one in row.of("paragraph")]
+    return [(one["heading"], one["clauses"], *one.doubts) for one in row.list_children("paragraph")]
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from app.kernel.core.errors import DomainError
 from app.site.imports import documents
 from app.site.imports.domain import initiatives
 from app.site.imports.domain.rows import Context
-from app.site.imports.domain.source import Source, SourceFormat, SourceParagraph, table_of
+from app.site.imports.domain.source import Source, SourceFormat, SourceParagraph, build_table
 from app.site.imports.services.initiatives import KIND
 from tests.factories.moving import as_pasted
 
@@ -110,7 +110,7 @@ def rows(text):
 def test_each_way_of_writing_gives_the_same(way):
     found = rows(WRITTEN[way])
     assert KIND.as_json(found)["initiatives"] == [ROAD, STEP]
-    assert [row.faults for one in found for row in one.family() if row.faults] == []
+    assert [row.faults for one in found for row in one.with_children() if row.faults] == []
     assert found[1]["delegated"]
 
 
@@ -123,7 +123,7 @@ def test_a_workbook_with_a_sheet_for_each_year_and_one_for_payments():
         sheet.append(head)
         sheet.append([*road, kronor, date(2025, 2, 1), "Strukturövergripande"])
     book.save(file := io.BytesIO())
-    found = KIND.rows(documents.read("Insatser.xlsx", file.getvalue()), Context())
+    found = KIND.rows(documents.read_source("Insatser.xlsx", file.getvalue()), Context())
     (read,) = KIND.as_json(found)["initiatives"]
     assert (read["kronor_by_year"], read["case"]) == (ROAD["kronor_by_year"], "2025-02")
     assert found[0]["direction"] == "structural"
@@ -147,7 +147,7 @@ def test_what_is_left_out_odd_or_refused_is_marked():
     assert set(small.children[0].doubts) == {"ore", "year"}
     assert refused.left_out
     assert "flera beslut" in twice.doubts["decided_on"]
-    grant = initiatives.grant_of(twice, date(2025, 6, 1))
+    grant = initiatives.build_grant(twice, date(2025, 6, 1))
     assert (grant.ore, grant.label) == ({2025: 3_000_000}, "§ 1")
     assert (grant.starts_on, grant.ends_on) == (date(2025, 1, 1), date(2025, 12, 31))
 
@@ -165,7 +165,7 @@ def test_what_is_left_out_odd_or_refused_is_marked():
 def test_what_cannot_be_a_grant_is_refused(line, code):
     row = rows(f"Insats;Ägare;Start;Slut;År;Belopp;Beslut\nA;B;{line}\nC;D;;;2025;9000;")[0]
     with pytest.raises(DomainError) as refused:
-        initiatives.grant_of(row, date(2025, 6, 1))
+        initiatives.build_grant(row, date(2025, 6, 1))
     assert refused.value.code == f"moving_in.{code}"
 
 
@@ -180,7 +180,7 @@ def test_a_sentence_is_read_across_the_lines_of_a_pdf_and_a_table_below_it():
             "Vägval Björkå, Björkå kommun. 1/3 2025–31/12 2026. Beviljat 720", wrapped=True
         ),
         SourceParagraph("000 kr (2025), 500 000 kr (2026)."),
-        table_of([["Beslut", "14/2 2025 § 5"], ["Dnr", "2024-31"]]),
+        build_table([["Beslut", "14/2 2025 § 5"], ["Dnr", "2024-31"]]),
     )
     found = KIND.rows(Source("Insatser.pdf", SourceFormat.PDF, blocks), Context())
     assert KIND.as_json(found)["initiatives"] == [ROAD]

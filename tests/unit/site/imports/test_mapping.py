@@ -6,9 +6,15 @@ from datetime import date
 
 import pytest
 
-from app.site.imports.domain import moves
-from app.site.imports.domain.rows import Context, texts
-from app.site.imports.domain.source import Source, SourceFormat, SourceParagraph, key, table_of
+from app.site.imports.domain import drafts
+from app.site.imports.domain.rows import Context, format_row_fields
+from app.site.imports.domain.source import (
+    Source,
+    SourceFormat,
+    SourceParagraph,
+    build_table,
+    comparison_key,
+)
 from app.site.imports.domain.stored_source import dump_source, load_source
 from app.site.imports.services import KINDS
 from app.site.imports.services.reading import read_file, read_source
@@ -19,13 +25,13 @@ CONTEXT = Context("Samordningsförbundet Björkådalen", today=date(2025, 1, 1))
 
 def read(kind, source, **answers):
     source = as_pasted(source) if isinstance(source, str) else source
-    answers = {key(text): meaning for text, meaning in answers.items()}
+    answers = {comparison_key(text): meaning for text, meaning in answers.items()}
     return read_source(source, CONTEXT, KINDS[kind], answers)
 
 
 def workbook(**sheets):
     tables = (
-        table_of((row.split(";") for row in text.split("\n")), name)
+        build_table((row.split(";") for row in text.split("\n")), name)
         for name, text in sheets.items()
     )
     return Source("fil", SourceFormat.WORKBOOK, tuple(tables))
@@ -45,7 +51,9 @@ def unanswered(reading):
 
 
 def warnings(reading):
-    marks = [text for top in reading.rows for row in top.family() for text in row.doubts.values()]
+    marks = [
+        text for top in reading.rows for row in top.with_children() for text in row.doubts.values()
+    ]
     return [*marks, *reading.unread, *(choice.doubt for choice in reading.choices if choice.doubt)]
 
 
@@ -261,33 +269,42 @@ def test_words_around_a_row_that_are_not_understood_are_asked_about(kind, source
 def test_a_corrected_amount_follows_its_column_to_another_year():
     groups, text = KINDS["initiatives"].by_name, "Insats;Ägare;2026;2027\nA;Af;9000;8000"
     before, after = (
-        [moves.stored(groups, row) for row in read("initiatives", text, **answers).rows]
+        [drafts.serialize_row(groups, row) for row in read("initiatives", text, **answers).rows]
         for answers in ({}, {"2026": "2027", "2027": "2028"})
     )
-    typed = {"0": moves.RowCorrection({}, None), "0-1": moves.RowCorrection({"ore": "8500"}, None)}
-    edited = [moves.corrected(groups, before[0], "0", typed)]
+    typed = {
+        "0": drafts.RowCorrection({}, None),
+        "0-1": drafts.RowCorrection({"ore": "8500"}, None),
+    }
+    edited = [drafts.apply_corrections(groups, before[0], "0", typed)]
 
-    rows = [moves.restored(groups, row) for row in moves.carry_over(before, edited, after)]
+    rows = [
+        drafts.deserialize_row(groups, row)
+        for row in drafts.carry_over_corrections(before, edited, after)
+    ]
 
     assert KINDS["initiatives"].totals(rows) == {2027: 900_000, 2028: 850_000}
-    assert moves.list_orphans(before, edited, []) == [(before[0], edited[0])]
+    assert drafts.list_orphans(before, edited, []) == [(before[0], edited[0])]
 
 
 def test_corrections_survive_a_new_mapping():
     text = "Insats;Ägare;2025;Plan 2026\nA;Af;9000;8000\nB;Af;7000;6000"
     groups = KINDS["initiatives"].by_name
     before, after = (
-        [moves.stored(groups, row) for row in read("initiatives", text, **answers).rows]
+        [drafts.serialize_row(groups, row) for row in read("initiatives", text, **answers).rows]
         for answers in ({}, {"plan2026": "2026"})
     )
     typed = {
-        "0": moves.RowCorrection({"owner": "Fk"}, None),
-        "0-0": moves.RowCorrection({"ore": "9500"}, None),
-        "1": moves.RowCorrection({}, left_out=True),
+        "0": drafts.RowCorrection({"owner": "Fk"}, None),
+        "0-0": drafts.RowCorrection({"ore": "9500"}, None),
+        "1": drafts.RowCorrection({}, left_out=True),
     }
-    edited = [moves.corrected(groups, row, str(n), typed) for n, row in enumerate(before)]
+    edited = [drafts.apply_corrections(groups, row, str(n), typed) for n, row in enumerate(before)]
 
-    rows = [moves.restored(groups, row) for row in moves.carry_over(before, edited, after)]
+    rows = [
+        drafts.deserialize_row(groups, row)
+        for row in drafts.carry_over_corrections(before, edited, after)
+    ]
 
     assert KINDS["initiatives"].totals(rows) == {2025: 950_000, 2026: 800_000}
     assert rows[0]["owner"] == "Fk"
@@ -338,7 +355,7 @@ def test_a_clean_file_gives_no_warning(kind):
         *make_rows(kind, random.Random(1), range(10, 16)),
     ]
 
-    reading = read(kind, Source("fil", SourceFormat.WORKBOOK, (table_of(rows, "Blad1"),)))
+    reading = read(kind, Source("fil", SourceFormat.WORKBOOK, (build_table(rows, "Blad1"),)))
 
     assert len(reading.rows) >= 6
     assert warnings(reading) == []
@@ -358,7 +375,7 @@ def make_untidy_table(kind, generator, first, name):
         stray = [make_word(generator) if generator.random() < 0.3 else "" for _ in rows[0]]
         rows.insert(generator.randrange(2, len(rows) + 1), stray)
         cells += filter(None, stray)
-    return table_of(rows, name), cells
+    return build_table(rows, name), cells
 
 
 @pytest.mark.parametrize("kind", CLEAN)
@@ -379,18 +396,22 @@ def test_every_filled_cell_is_used_or_listed(kind):
 
         reading = read(kind, Source("fil", form, tuple(blocks)))
 
-        rows = [row for top in reading.rows for row in top.family()]
+        rows = [row for top in reading.rows for row in top.with_children()]
         shown = [
             *(
                 text
                 for row in rows
-                for text in texts(reading.kind.by_name[row.group], row).values()
+                for text in format_row_fields(reading.kind.by_name[row.group], row).values()
             ),
-            *(row.read for row in rows if not moves.to_save(reading.kind.by_name, row)),
+            *(row.read for row in rows if not drafts.will_be_saved(reading.kind.by_name, row)),
             *(choice.text for choice in reading.choices if not choice.table),
             *(text for row in rows for text in row.doubts.values()),
             *(cell.text for entry in reading.unread for cell in entry.cells),
         ]
-        everything = "|".join(map(key, shown))
-        lost = [text for text in cells if text not in constants and key(text) not in everything]
+        everything = "|".join(map(comparison_key, shown))
+        lost = [
+            text
+            for text in cells
+            if text not in constants and comparison_key(text) not in everything
+        ]
         assert lost == [], f"seed {seed}"

@@ -19,8 +19,8 @@ from app.meetings.legacy_minutes.domain import (
 )
 from app.site.imports import documents
 from app.site.imports.domain import minutes
-from app.site.imports.domain.rows import Context, settled
-from app.site.imports.domain.source import Source, SourceFormat, SourceParagraph, table_of
+from app.site.imports.domain.rows import Context, validate_row
+from app.site.imports.domain.source import Source, SourceFormat, SourceParagraph, build_table
 from app.site.imports.services.minutes import KIND
 from tests.factories.moving import DATA
 
@@ -37,7 +37,7 @@ def source(*parts, form=SourceFormat.WORD, name="fil.docx") -> Source:
                 SourceParagraph(one.lstrip("*"), bold=one[0] == "*") for one in part.splitlines()
             ]
         else:
-            blocks.append(part if isinstance(part, SourceParagraph) else table_of(part))
+            blocks.append(part if isinstance(part, SourceParagraph) else build_table(part))
     return Source(name, form, tuple(blocks))
 
 
@@ -47,7 +47,7 @@ def row(*parts, **more):
 
 
 def facts(*parts, **more):
-    return minutes.facts_of(row(*parts, **more))
+    return minutes.build_minutes_facts(row(*parts, **more))
 
 
 def suggested(*parts, **more):
@@ -60,7 +60,7 @@ def paragraphs(*parts, **more):
 
 def corrected(meeting, **values):
     meeting.values.update(values)
-    return minutes.facts_of(settled(KIND.by_name, meeting))
+    return minutes.build_minutes_facts(validate_row(KIND.by_name, meeting))
 
 
 @pytest.mark.parametrize(
@@ -104,7 +104,7 @@ def test_a_heading_is_read_however_it_is_written(heading):
     ],
 )
 def test_a_decision_is_read_with_or_without_att(decision):
-    (one,) = row(FRONT, "§ 1 Plan\nÄrendet\nText.", decision).of("paragraph")
+    (one,) = row(FRONT, "§ 1 Plan\nÄrendet\nText.", decision).list_children("paragraph")
 
     assert (one.extra["background"], one.doubts, one["confirmed"]) == ("Text.", {}, False)
     assert one["clauses"] == ("att godkänna planen", "att anta budgeten")
@@ -112,7 +112,7 @@ def test_a_decision_is_read_with_or_without_att(decision):
 
 @pytest.mark.parametrize("said", ["Beslut\nPlanen godkänns.", "Styrelsen beslutar om planen."])
 def test_a_decision_in_a_sentence_of_its_own_stays_one(said):
-    (one,) = row(FRONT, "§ 1 Plan", said, "*Underlag i ärendet\nPlanen.").of("paragraph")
+    (one,) = row(FRONT, "§ 1 Plan", said, "*Underlag i ärendet\nPlanen.").list_children("paragraph")
 
     assert one["clauses"] == (said.split("\n")[-1],)
     assert one.extra["background"] == "Underlag i ärendet\nPlanen."
@@ -130,7 +130,7 @@ def test_a_proposal_is_no_decision_and_neither_is_what_follows_one():
 def test_contents_and_cited_paragraphs_are_no_paragraphs():
     contents = "Innehåll\n§ 7 Plan\n§ 8 Budget\n§§ 7–8"
     text = "§ 7 Plan\n6 § förvaltningslagen gäller.\n§ 3 Förbundsordningen\n§ 8 Budget\nText."
-    found = row(FRONT, contents, text).of("paragraph")
+    found = row(FRONT, contents, text).list_children("paragraph")
 
     assert [(one["number"], one.extra["background"][:3]) for one in found] == [
         (7, "6 §"),
@@ -142,7 +142,7 @@ def test_contents_and_cited_paragraphs_are_no_paragraphs():
 def test_a_leap_in_the_numbers_is_pointed_out():
     meeting = row(FRONT, "§ 1 Plan\n§ 3 Budget")
 
-    assert [set(one.doubts) for one in meeting.of("paragraph")] == [set(), {"number"}]
+    assert [set(one.doubts) for one in meeting.list_children("paragraph")] == [set(), {"number"}]
     assert "last_number" in meeting.doubts
 
 
@@ -403,10 +403,10 @@ def test_every_word_is_kept_in_any_layout(layout):
     ids=lambda path: path.name,
 )
 def test_a_clean_file_is_kept_whole_without_a_warning(path):
-    file = documents.read(path.name, path.read_bytes())
+    file = documents.read_source(path.name, path.read_bytes())
 
     assert_every_word_is_kept(file)
-    assert [one.doubts for one in KIND.rows(file, BODIES)[0].family() if one.doubts] == []
+    assert [one.doubts for one in KIND.rows(file, BODIES)[0].with_children() if one.doubts] == []
 
 
 @pytest.mark.parametrize(
@@ -431,7 +431,7 @@ def test_a_decision_that_the_structure_does_not_settle_is_marked(heading, text, 
     meeting = row(FRONT, f"*§ 12 {heading}", text)
 
     assert minutes.as_json([meeting])["paragraphs"][0]["clauses"] == clauses
-    assert "clauses" in meeting.of("paragraph")[0].doubts
+    assert "clauses" in meeting.list_children("paragraph")[0].doubts
 
 
 def test_a_paragraph_without_a_heading_keeps_its_decision():
@@ -529,4 +529,4 @@ def test_a_meeting_of_several_days_is_dated_by_the_first_and_marked(days):
 def test_plain_minutes_get_no_needless_warning(text):
     meeting = row("Förbundet Björkå", FRONT, "Närvarande: Gun Ek, Per Nyhlén\n§ 1 Bidrag", text)
 
-    assert [part.doubts for part in meeting.family()] == [{}, {}]
+    assert [part.doubts for part in meeting.with_children()] == [{}, {}]

@@ -11,7 +11,7 @@ from reportlab.pdfgen.canvas import Canvas
 
 from app.site.imports import documents
 from app.site.imports.domain.rows import Context
-from app.site.imports.domain.source import Source, SourceFormat, SourceParagraph, table_of
+from app.site.imports.domain.source import Source, SourceFormat, SourceParagraph, build_table
 from app.site.imports.services import KINDS
 from app.site.imports.services.reading import read_file
 from tests.factories.moving import as_pasted
@@ -72,12 +72,12 @@ def test_a_ditto_mark_repeats():
 def test_crosses_say_who_was_there_and_a_column_what_was_decided():
     path = DATA / "minutes-in-one-table.docx"
 
-    (row,) = KINDS["minutes"].rows(documents.read(path.name, path.read_bytes()), Context())
+    (row,) = KINDS["minutes"].rows(documents.read_source(path.name, path.read_bytes()), Context())
 
     assert [one["name"] for one in row.extra["attendance"] if not one["present"]] == [
         "Lars-Erik von Heland"
     ]
-    assert [len(one["clauses"]) for one in row.of("paragraph")] == [0, 1, 1, 2, 2, 0, 0]
+    assert [len(one["clauses"]) for one in row.list_children("paragraph")] == [0, 1, 1, 2, 2, 0, 0]
     assert (row["place"], list(row.doubts)) == ("Kansliet, Storgatan 4, Björkå", ["place"])
 
 
@@ -95,7 +95,7 @@ def test_two_lists_that_were_copied_into_one_are_in_doubt():
 
 
 def test_a_substitute_beside_a_no_serves_for_the_one_who_was_absent():
-    people = table_of(
+    people = build_table(
         [
             ["Ledamöter", "Närvarande", "Tjänstgörande ersättare"],
             ["Eva Ek, ordförande", "Ja", ""],
@@ -135,7 +135,7 @@ def test_a_table_that_word_has_ruled_goes_on_overleaf_in_the_middle_of_a_row():
                     canvas.rect(left + x, bottom + y, width, height, stroke=0, fill=1)
         canvas.showPage()
 
-    (table,) = documents.read("x.pdf", canvas.getpdfdata()).tables
+    (table,) = documents.read_source("x.pdf", canvas.getpdfdata()).tables
 
     assert [line.text for line in table.lines[1:]] == [
         "2025-01 | Ansökan om medel | 2025-01-15",
@@ -144,7 +144,7 @@ def test_a_table_that_word_has_ruled_goes_on_overleaf_in_the_middle_of_a_row():
 
 
 def of_blocks(kind: str, *blocks):
-    made = (SourceParagraph(one) if isinstance(one, str) else table_of(one) for one in blocks)
+    made = (SourceParagraph(one) if isinstance(one, str) else build_table(one) for one in blocks)
     return KINDS[kind].rows(Source("2025-02-14", SourceFormat.WORD, tuple(made)), Context())
 
 
@@ -168,13 +168,15 @@ def test_names_under_narvarande_are_no_crosses_and_an_empty_box_is_an_absence():
     (row,) = of_blocks("minutes", people, [["§", "Ärende"], ["1", "Öppnande"]])
 
     assert [one["name"] for one in row.extra["attendance"] if not one["present"]] == ["Bo Alm"]
-    assert [(one["number"], one["heading"]) for one in row.of("paragraph")] == [(1, "Öppnande")]
+    assert [(one["number"], one["heading"]) for one in row.list_children("paragraph")] == [
+        (1, "Öppnande")
+    ]
 
 
 def test_minutes_in_plain_text_may_only_count_their_items():
     (row,) = told("minutes", "Protokoll 2025-02-14\n1. Öppnande\nKlart.\n2. Avslutning\nSlut.")
 
-    assert [one["heading"] for one in row.of("paragraph")] == ["Öppnande", "Avslutning"]
+    assert [one["heading"] for one in row.list_children("paragraph")] == ["Öppnande", "Avslutning"]
 
 
 def roles(row):
@@ -196,7 +198,7 @@ def test_lists_side_by_side_in_a_pdf_keep_each_name_in_its_column():
             canvas.drawString(left, 700 - 14 * n, name)
     canvas.drawString(50, 600, "§ 1 Öppnande")
 
-    (row,) = KINDS["minutes"].rows(documents.read("x.pdf", canvas.getpdfdata()), Context())
+    (row,) = KINDS["minutes"].rows(documents.read_source("x.pdf", canvas.getpdfdata()), Context())
 
     assert roles(row) == {
         "Eva Ek": "chair",

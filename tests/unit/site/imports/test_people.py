@@ -7,7 +7,7 @@ from datetime import date
 
 import pytest
 
-from app.site.imports.domain.mentions import member_named, name_parts
+from app.site.imports.domain.mentions import resolve_member_name, split_name
 from app.site.imports.domain.rows import Context
 from app.site.imports.domain.source import Source, SourceFormat, SourceParagraph
 from app.site.imports.services.people import KIND
@@ -202,12 +202,12 @@ def test_a_bare_list_of_names_is_read():
 
 
 def test_three_words_are_parted_by_the_address_or_marked():
-    assert name_parts("Mirjam Haddad Lind", "mirjam.hl@af.example") == (
+    assert split_name("Mirjam Haddad Lind", "mirjam.hl@af.example") == (
         "Mirjam",
         "Haddad Lind",
         True,
     )
-    assert name_parts("ANNA KARIN VON EK") == ("Anna Karin", "von Ek", True)
+    assert split_name("ANNA KARIN VON EK") == ("Anna Karin", "von Ek", True)
     assert "family_name" in rows("Anna Karin Ek, ledamot")[0].doubts
 
 
@@ -221,7 +221,7 @@ def test_three_words_are_parted_by_the_address_or_marked():
     ],
 )
 def test_a_member_is_known_by_its_short_name(written, meant):
-    assert member_named(written, KNOWN) == meant
+    assert resolve_member_name(written, KNOWN) == meant
 
 
 def test_a_row_with_tabs_that_lacks_a_cell_is_read_by_what_stands_in_it():

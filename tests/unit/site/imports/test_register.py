@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.association.register.domain import parse_foreign_number
-from app.site.imports.domain.rows import Context, taken
+from app.site.imports.domain.rows import Context, list_included_rows
 from app.site.imports.services.register import KIND
 from tests.factories.moving import as_pasted
 
@@ -90,7 +90,7 @@ def test_what_cannot_be_read_is_marked_and_its_text_kept():
         "Dnr;Ärende;Handling;Datum;Typ;Motpart;Sekr;Status\n2025-1;Plan;Brev;i våras;Fax;;x;Klar\n"
         "2025-1;Budget;Svar;2025-03-01;U;;;"
     )
-    (case,) = taken(rows(text), "case")
+    (case,) = list_included_rows(rows(text), "case")
     first, second = case.children
 
     assert first.unread == {"dated": "i våras", "direction": "Fax"}
@@ -103,7 +103,7 @@ def test_a_list_without_numbers_of_cases_is_no_register():
 
 
 def test_rule_o3_secrecy_that_a_remark_speaks_of_marks_the_case():
-    found = taken(
+    found = list_included_rows(
         rows(
             "Dnr;Inkom/upprättad;Från;Till;Ärende;Anmärkning\n"
             "2025-1;2025-01-02;Eva;;Begäran;Sekretess 26 kap 1 § OSL\n"
@@ -115,7 +115,7 @@ def test_rule_o3_secrecy_that_a_remark_speaks_of_marks_the_case():
 
     assert [one["confidential"] for one in found] == [True, True, False]
     assert found[0]["provision"] == "Sekretess 26 kap 1 § OSL"
-    assert found[1].of("record")[0]["direction"] == "out"
+    assert found[1].list_children("record")[0]["direction"] == "out"
 
 
 @pytest.mark.parametrize("shown", ["feb-25", "Feb-25", "1 Feb 2025", "01.02.2025", "2025-02-01"])

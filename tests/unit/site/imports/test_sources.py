@@ -18,7 +18,7 @@ from app.kernel.core.errors import DomainError
 from app.kernel.text import parsing
 from app.kernel.text.sensitive import MASKED
 from app.site.imports import documents
-from app.site.imports.domain.heads import find_head
+from app.site.imports.domain.headers import find_header
 from tests.factories.moving import as_pasted
 
 OLE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
@@ -32,7 +32,9 @@ def saved(thing) -> bytes:
 
 
 def cells(content: bytes) -> list[list[str]]:
-    return [[c.text for c in line.cells] for line in documents.read("x", content).tables[0].lines]
+    return [
+        [c.text for c in line.cells] for line in documents.read_source("x", content).tables[0].lines
+    ]
 
 
 def pdf(*lines: tuple[int, int, str]) -> bytes:
@@ -80,14 +82,14 @@ def test_the_head_is_found_under_titles_by_any_of_its_names_and_only_once():
     text = "Lista;\nUppdaterad;i går\nE-POST (arbete);Fr.o.m.\na;b\nE-POST (arbete);Fr.o.m.\nc"
     synonyms = {"email": ("mejl", "e-post"), "from": ("from",)}
 
-    head = find_head(as_pasted(text).separated, synonyms)
+    head = find_header(as_pasted(text).separated, synonyms)
 
     assert [(head.text(one, "email"), head.text(one, "from")) for one in head.below] == [
         ("a", "b"),
         ("c", ""),
     ]
     assert [line.number for line in head.above] == [1, 2]
-    assert find_head(as_pasted("a;b").separated, synonyms) is None
+    assert find_header(as_pasted("a;b").separated, synonyms) is None
 
 
 def test_a_workbook_gives_what_is_shown_and_what_is_stored():
@@ -99,7 +101,7 @@ def test_a_workbook_gives_what_is_shown_and_what_is_stored():
     sheet["B2"] = "x"
     sheet.merge_cells("A1:A2")
 
-    first, second = documents.read("x", saved(book)).tables[0].lines
+    first, second = documents.read_source("x", saved(book)).tables[0].lines
 
     assert first.filled == ["2025-02", "007", "1,5", "Ja", "09:00", "13:00", "2025-02-01 12:00"]
     assert first.at(0).value == date(2025, 2, 1)
@@ -125,7 +127,7 @@ def test_words_numbers_are_written_out_and_its_bold_is_seen():
     document.add_heading("Rubrik")
     document.sections[0].header.paragraphs[0].text = "Sidhuvud"
 
-    source = documents.read("x.dotx", saved(document))
+    source = documents.read_source("x.dotx", saved(document))
 
     labels = ["§ IV", "IV.a)", "IV.b)", "§ V", "V.a)", ""]
     assert [one.label for one in source.paragraphs] == labels
@@ -134,7 +136,9 @@ def test_words_numbers_are_written_out_and_its_bold_is_seen():
 
 
 def test_a_pdf_gives_lines_with_tabs_for_gaps():
-    source = documents.read("x", pdf((50, 0, "§ 1 Öppnande"), (50, 30, "Tid"), (200, 30, "kl. 9")))
+    source = documents.read_source(
+        "x", pdf((50, 0, "§ 1 Öppnande"), (50, 30, "Tid"), (200, 30, "kl. 9"))
+    )
 
     assert [(one.text, one.bold) for one in source.paragraphs] == [
         ("§ 1 Öppnande", True),
@@ -180,7 +184,7 @@ def locked_pdf() -> bytes:
 )
 def test_what_cannot_be_read_is_refused_with_its_cause(name, content, code):
     with pytest.raises(DomainError, match=code):
-        documents.read(name, content())
+        documents.read_source(name, content())
 
 
 @pytest.mark.parametrize(
@@ -222,4 +226,4 @@ def test_a_cell_is_read_as_its_program_meant_it(written, read):
 
 def test_a_packed_folder_is_to_be_unpacked():
     with pytest.raises(DomainError, match="packed"):
-        documents.read("Protokoll.zip", packed("a.docx", b"x"))
+        documents.read_source("Protokoll.zip", packed("a.docx", b"x"))

@@ -9,7 +9,15 @@ import pytest
 from app.decisions.notice_board.domain import AppealPeriod
 from app.decisions.public_minutes.domain import Formality, list_substantive_clauses
 from app.funding.applications.domain import ApplicationOutcome
-from app.site.public.domain import Appeal, Award, appeal, awards_in, note_of, place_of, title_of
+from app.site.public.domain import (
+    Appeal,
+    Award,
+    describe_appeal,
+    filter_disclosed_awards,
+    format_decision_note,
+    format_decision_title,
+    format_paragraph_slug,
+)
 
 WHOLE = Award(
     "Växtplats", "Norsjö kommun", ApplicationOutcome.GRANTED, 45_000_000, 45_000_000, "Odling"
@@ -34,21 +42,22 @@ def paragraph(*clauses: str, background: str = "") -> dict[str, object]:
     ],
 )
 def test_a_decision_is_called_by_who_got_what(awards, title):
-    assert title_of("Ansökan", awards) == title
+    assert format_decision_title("Ansökan", awards) == title
 
 
 def test_under_the_title_stands_who_applied_and_why_it_was_a_no():
     rejection = NO._replace(reasons="behovet delas inte av flera parter")
 
-    assert note_of(["bevilja ansökan"], [PART]) == "Norsjö kommun. Odling."
+    assert format_decision_note(["bevilja ansökan"], [PART]) == "Norsjö kommun. Odling."
     assert (
-        note_of(["avslå ansökan"], [rejection])
+        format_decision_note(["avslå ansökan"], [rejection])
         == "Norsjö kommun. Motivering: behovet delas inte av flera parter."
     )
     assert (
-        note_of(["fastställa planen", "anta budgeten."], []) == "Fastställa planen; anta budgeten."
+        format_decision_note(["fastställa planen", "anta budgeten."], [])
+        == "Fastställa planen; anta budgeten."
     )
-    long = note_of(["fastställa " + "mycket " * 60], [])
+    long = format_decision_note(["fastställa " + "mycket " * 60], [])
     assert long.endswith("mycket …")
     assert len(long) < 180
 
@@ -60,10 +69,10 @@ def test_rule_gdpr_names_that_are_masked_in_the_paragraph_are_told_nowhere():
     told = paragraph("bevilja Norsjö kommun medel för insatsen Växtplats", background="Odling")
     amount = paragraph("bevilja Norsjö kommun [maskat: sekretess] för insatsen Växtplats")
 
-    assert awards_in(told, [WHOLE]) == [WHOLE]
-    assert awards_in(open_one, [WHOLE]) == [WHOLE._replace(summary="")]
-    assert awards_in(masked, [WHOLE]) == []
-    assert awards_in(amount, [WHOLE]) == []
+    assert filter_disclosed_awards(told, [WHOLE]) == [WHOLE]
+    assert filter_disclosed_awards(open_one, [WHOLE]) == [WHOLE._replace(summary="")]
+    assert filter_disclosed_awards(masked, [WHOLE]) == []
+    assert filter_disclosed_awards(amount, [WHOLE]) == []
 
 
 @pytest.mark.parametrize(
@@ -77,7 +86,10 @@ def test_rule_gdpr_names_that_are_masked_in_the_paragraph_are_told_nowhere():
 def test_rule_gdpr_of_a_masked_paragraph_only_the_amounts_that_stand_are_told(amounts, told):
     clause = f"bevilja Norsjö kommun {amounts} för Växtplats"
 
-    assert awards_in(paragraph(clause, background="Odling [maskat: sekretess]"), [PART]) == told
+    assert (
+        filter_disclosed_awards(paragraph(clause, background="Odling [maskat: sekretess]"), [PART])
+        == told
+    )
 
 
 @pytest.mark.parametrize(
@@ -99,8 +111,10 @@ def test_rule_gdpr_masked_reasons_are_not_told_from_the_application():
     rejection = NO._replace(reasons="Behovet delas inte")
     clause = "avslå ansökan från Norsjö kommun om Växtplats med motiveringen att "
 
-    assert awards_in(paragraph(clause + "behovet delas inte"), [rejection]) == [rejection]
-    (masked,) = awards_in(paragraph(clause + "[maskat: sekretess] 0 kr"), [rejection])
+    assert filter_disclosed_awards(paragraph(clause + "behovet delas inte"), [rejection]) == [
+        rejection
+    ]
+    (masked,) = filter_disclosed_awards(paragraph(clause + "[maskat: sekretess] 0 kr"), [rejection])
     assert masked.reasons == ""
 
 
@@ -119,13 +133,13 @@ def test_rule_gdpr_masked_reasons_are_not_told_from_the_application():
     ],
 )
 def test_rule_k20_the_public_is_told_until_when_it_can_appeal(period, told):
-    found = appeal(period, date(2026, 12, 24), written="28 dec")
+    found = describe_appeal(period, date(2026, 12, 24), last_day_text="28 dec")
 
     assert found == told
 
 
 def test_a_paragraph_has_an_address_whatever_its_number_looks_like():
-    assert [place_of(one) for one in ("§ 62", "§ 63/2026", "Nvsf 88")] == [
+    assert [format_paragraph_slug(one) for one in ("§ 62", "§ 63/2026", "Nvsf 88")] == [
         "62",
         "63-2026",
         "Nvsf-88",

@@ -3,7 +3,7 @@
 import pytest
 
 from app.kernel.core.errors import DomainError
-from app.site.record_requests.domain import Answer, Delivery, Outcome, check_answer
+from app.site.record_requests.domain import Answer, Delivery, Outcome, require_consistent_answer
 
 LISTED = frozenset({1, 2})
 LAW = "28 kap. 1 § OSL"
@@ -14,7 +14,7 @@ def find_error(
 ):
     answer = Answer(outcome, Delivery.EMAIL, email, frozenset(ids), provision)
     try:
-        check_answer(answer, listed_ids=listed, has_uploads=uploads)
+        require_consistent_answer(answer, listed_ids=listed, has_uploads=uploads)
     except DomainError as error:
         return error.code.removeprefix("record_request.")
     return None

@@ -6,13 +6,13 @@ from dataclasses import replace
 
 from app.kernel.text.cleaning import clean_line
 from app.meetings.legacy_minutes.domain import EarlierAttendee, EarlierCapacity
-from app.site.imports.domain.grant_facts import A_PARTY
+from app.site.imports.domain.grant_facts import PARTY_PATTERN
 from app.site.imports.domain.minutes import front
 from app.site.imports.domain.minutes.layout import BULLET, Block
 from app.site.imports.domain.minutes.paragraphs import Suggestion
-from app.site.imports.domain.source import SourceTable, key, table_of
+from app.site.imports.domain.source import SourceTable, build_table, comparison_key
 
-_BY_LOOKS = re.compile(r"(?i)fet ?stil|kursiv|understruk|överstruk")
+_FORMATTING_HINT_PATTERN = re.compile(r"(?i)fet ?stil|kursiv|understruk|överstruk")
 _BOX = re.compile(r"[☐☒☑]\s*|[\[(][ xX]?[\])]\s*")
 _EMPTY_BOX = re.compile(r"☐|[\[(] ?[\])]")
 _WORD = r"[A-ZÅÄÖÉÜØÆ][\w'’-]+"
@@ -26,17 +26,19 @@ _UNENDED = re.compile(
     rf"\([^()]*\)|\b(?:(?:för|ersätter)(?: {_WORD}(?!\n{_NAME}))?|von|af|van)\n"
     r"|\n(?=(?:von|af|de|van) )"
 )  # in a PDF
-_A_PARTY = re.compile(rf"(?:, | )(?=(?:{A_PARTY.pattern})(?!\w))")
+_A_PARTY = re.compile(rf"(?:, | )(?=(?:{PARTY_PATTERN.pattern})(?!\w))")
 # Two columns that have been copied out of a PDF stand on one line.
 _NEXT_NAME = re.compile(
     rf"(, (?:vice )?(?:ordf\w*\.?|ledamot|ersättare)|§ ?\d[\d ,–-]*) +(?={_NAME})"
 )
-_IN_POLITICS = re.compile(r" ?\((?:[A-ZÅÄÖ]{1,3}|[a-z]{1,2}|-)\)")
+_POLITICAL_PARTY_PATTERN = re.compile(r" ?\((?:[A-ZÅÄÖ]{1,3}|[a-z]{1,2}|-)\)")
 _TICKED = re.compile(r"[xX✓✔☒☑]|(?i:ja|närv\w*|digitalt|tjg)\b")
 _SERVING = re.compile(r"(?i)(?:tjänstgörande|tjg\.?) ers|ersatt av|ersätts av")
 _SERVES_FOR = re.compile(r"(?i)(?:tjänstgör\w*|ersättare|i stället) för|ersätter")
 _ABSENT = r"frånv|förhind|(?:ej|inte) närv|\bsjuk\b"
-_TURNED = re.compile(rf"^((?:von |af )?{_WORD}(?: {_WORD})?), ({_WORD})(?=,| \(| i stället|$)")
+_SURNAME_FIRST_PATTERN = re.compile(
+    rf"^((?:von |af )?{_WORD}(?: {_WORD})?), ({_WORD})(?=,| \(| i stället|$)"
+)
 _TICKS = {"närvarande": True, "närvaro": True, "närv": True, "frånvarande": False}
 _ROLES = (
     (EarlierCapacity.VICE_CHAIR, r"\bv(?:ice|\.)? ?ordf"),
@@ -58,64 +60,71 @@ _LISTS = {
 }
 
 
-def spell_out_ticks(blocks: Iterable[Block]) -> Iterator[Block]:
+def convert_tick_tables(blocks: Iterable[Block]) -> Iterator[Block]:
     """Convert each table that marks attendance with crosses into a list of people."""
     for block in blocks:
-        ticked = list(_ticked(block)) if isinstance(block, SourceTable) else []
-        yield table_of([line] for line in ("Närvarande:", *ticked)) if ticked else block
+        ticked = list(_list_ticked_people(block)) if isinstance(block, SourceTable) else []
+        yield build_table([line] for line in ("Närvarande:", *ticked)) if ticked else block
 
 
-def _ticked(table: SourceTable) -> Iterator[str]:
+def _list_ticked_people(table: SourceTable) -> Iterator[str]:
     """Yield a line per person in a table that marks attendance with crosses."""
     head, *lines = table.lines
-    serving = (n for n, one in enumerate(head.cells) if n and _SERVING.match(one.text))
-    beside = next(serving, None)
-    whom = next((n for n, one in enumerate(head.cells) if _SERVES_FOR.match(one.text)), None)
+    serving = (
+        n for n, header_cell in enumerate(head.cells) if n and _SERVING.match(header_cell.text)
+    )
+    substitute_column = next(serving, None)
+    replaced_column = next(
+        (n for n, header_cell in enumerate(head.cells) if _SERVES_FOR.match(header_cell.text)), None
+    )
     for column, cell in enumerate(head.cells):
         marks = [line.at(column).text for line in lines]
-        if key(cell.text) in _TICKS and any(map(_TICKED.match, marks)):
+        if comparison_key(cell.text) in _TICKS and any(map(_TICKED.match, marks)):
             if any(re.match(_NAME, mark) for mark in marks):
                 continue
             for line, mark in zip(lines, marks, strict=True):
-                there = bool(_TICKED.match(mark)) == _TICKS[key(cell.text)]
-                instead = clean_line(line.at(beside).text)
-                parts = [clean_line(text) for text in line.filled if text not in {mark, instead}]
+                is_present = bool(_TICKED.match(mark)) == _TICKS[comparison_key(cell.text)]
+                substitute = clean_line(line.at(substitute_column).text)
+                parts = [clean_line(text) for text in line.filled if text not in {mark, substitute}]
                 parts = [
-                    f"ersätter {part}" if part == line.at(whom).text else part for part in parts
+                    f"ersätter {part}" if part == line.at(replaced_column).text else part
+                    for part in parts
                 ]
-                alone = len(line.filled) == 1 and front.LABEL.fullmatch(line.text)
-                yield ", ".join(parts if there or alone else [*parts, "frånvarande"])
-                if instead and parts and not there:
-                    yield f"{instead}, ersättare för {parts[0]}"
+                is_label = len(line.filled) == 1 and front.LABEL.fullmatch(line.text)
+                yield ", ".join(parts if is_present or is_label else [*parts, "frånvarande"])
+                if substitute and parts and not is_present:
+                    yield f"{substitute}, ersättare för {parts[0]}"
             return
 
 
-def suggest(
-    labelled: front.Labelled, around: str, paragraphs: Sequence[Suggestion]
+def suggest_attendees(
+    labelled: front.TextsByLabel, outer_text: str, paragraphs: Sequence[Suggestion]
 ) -> list[EarlierAttendee]:
     """Suggest the attendees and whom they replaced; ``outer_text`` is all but the §§."""
     by_name: dict[str, EarlierAttendee] = {}
     for label, capacity in _LISTS.items():
-        for name, notes in _people(labelled.get(label, ())):
-            attendee = _attendee(name, notes, capacity, present=label != "absent")
+        for name, notes in _parse_people(labelled.get(label, ())):
+            attendee = _build_attendee(name, notes, capacity, present=label != "absent")
             if label == "chair" and name in by_name:
                 by_name[name] = replace(by_name[name], capacity=EarlierCapacity.CHAIR)
             by_name.setdefault(name, attendee)
     for attendee in list(by_name.values()):
         if attendee.replaces:
             by_name.setdefault(attendee.replaces, EarlierAttendee(attendee.replaces, present=False))
-    chosen = [
+    attester_clauses = [
         c
         for paragraph in paragraphs
         for c in paragraph.clauses
         if re.search(r"\bjustera(?:re)?\b", c)
     ]
-    attesters = " ".join(labelled.get("attester") or chosen[:1])
-    writers = re.findall(rf"(?i:sekreterare|vid protokollet)[^\n]*?[\W_]+({_NAME})", around)[:1]
-    writers += re.findall(rf"({_NAME}), (?i:sekr|protokollförare)", around)
-    writers += re.findall(rf"(?m)^({_NAME})(?:\t.*)?\n(?i:sekreterare)", around)
-    writers = [
-        n for n in writers if n in by_name and by_name[n].capacity is EarlierCapacity.OFFICIAL
+    attesters = " ".join(labelled.get("attester") or attester_clauses[:1])
+    secretaries = re.findall(
+        rf"(?i:sekreterare|vid protokollet)[^\n]*?[\W_]+({_NAME})", outer_text
+    )[:1]
+    secretaries += re.findall(rf"({_NAME}), (?i:sekr|protokollförare)", outer_text)
+    secretaries += re.findall(rf"(?m)^({_NAME})(?:\t.*)?\n(?i:sekreterare)", outer_text)
+    secretaries = [
+        n for n in secretaries if n in by_name and by_name[n].capacity is EarlierCapacity.OFFICIAL
     ]
     people = [
         replace(
@@ -123,7 +132,7 @@ def suggest(
             attests=attendee.attests
             or (attendee.name in attesters and attendee.capacity is not EarlierCapacity.CHAIR),
             takes_minutes=attendee.takes_minutes
-            or attendee.name in (*labelled.get("secretary", ())[:1], *writers),
+            or attendee.name in (*labelled.get("secretary", ())[:1], *secretaries),
             recused_from=tuple(p.number for p in paragraphs if _is_recused(attendee.name, p)),
         )
         for attendee in by_name.values()
@@ -131,43 +140,50 @@ def suggest(
     return sorted(people, key=lambda attendee: list(EarlierCapacity).index(attendee.capacity))
 
 
-def is_doubtful(labelled: front.Labelled, around: str, people: Sequence[EarlierAttendee]) -> bool:
+def is_doubtful(
+    labelled: front.TextsByLabel, outer_text: str, people: Sequence[EarlierAttendee]
+) -> bool:
     """Say whether the attendance lists contain non-names or have unclear columns."""
     lists = [labelled.get(label, ()) for label in ("members", "substitutes", "others", "absent")]
     chairs = sum(person.capacity is EarlierCapacity.CHAIR for person in people)
     return bool(
         labelled.get(front.UNPLACED)
         or any(map(front.LABEL.fullmatch, labelled.get("members", ())[:1]))  # two lists in one
-        or _BY_LOOKS.search(around)
+        or _FORMATTING_HINT_PATTERN.search(outer_text)
         or not people
-        or chairs != ("ordf" in around.lower())
-        or any(cells and not _people(cells[:1]) and len(cells[0]) > len("Inga.") for cells in lists)
+        or chairs != ("ordf" in outer_text.lower())
+        or any(
+            cells and not _parse_people(cells[:1]) and len(cells[0]) > len("Inga.")
+            for cells in lists
+        )
         or any(re.search(r"(?: [a-zåäö]+){4}\.$", cell) for cells in lists for cell in cells)
     )
 
 
-def _people(cells: Iterable[str]) -> list[tuple[str, list[str]]]:
+def _parse_people(cells: Iterable[str]) -> list[tuple[str, list[str]]]:
     """Parse cells into names, each with the notes that follow it."""
-    found: list[tuple[str, list[str]]] = []
+    people: list[tuple[str, list[str]]] = []
     lines = _UNENDED.sub(lambda match: match[0].replace("\n", " "), "\n".join(cells)).split("\n")
-    if any(_TURNED.match(line) and not re.match(_NAME, line) for line in lines):  # "Ek, Eva"
-        lines = [_TURNED.sub(r"\2 \1", line) for line in lines]
+    if any(
+        _SURNAME_FIRST_PATTERN.match(line) and not re.match(_NAME, line) for line in lines
+    ):  # "Ek, Eva"
+        lines = [_SURNAME_FIRST_PATTERN.sub(r"\2 \1", line) for line in lines]
     for cell in lines:
         text = re.sub(r"^§ ?\d+ ", "", BULLET.sub("", cell, 1) if BULLET.match(cell) else cell)
-        text = _A_PARTY.sub(", ", _NEXT_NAME.sub(r"\1, ", _IN_POLITICS.sub("", text)))
+        text = _A_PARTY.sub(", ", _NEXT_NAME.sub(r"\1, ", _POLITICAL_PARTY_PATTERN.sub("", text)))
         if _EMPTY_BOX.search(text):
             text = f"{text}, frånvarande"
         text = _BOX.sub("", text)
         for part in filter(None, re.split(r"\s*(\([^)]*\))\s*|[,;]\s*| och | [-–] (?!\d)", text)):
             name = re.match(_NAME, part)
             if name and not _NO_NAME.search(name[0]):
-                found.append((name[0], [part[name.end() :].strip()]))
-            elif found:
-                found[-1][1].extend(re.split(", |/", part.strip("() ")))
-    return found
+                people.append((name[0], [part[name.end() :].strip()]))
+            elif people:
+                people[-1][1].extend(re.split(", |/", part.strip("() ")))
+    return people
 
 
-def _attendee(
+def _build_attendee(
     name: str, notes: Sequence[str], listed_as: EarlierCapacity, *, present: bool
 ) -> EarlierAttendee:
     text = ", ".join(notes)

@@ -12,7 +12,7 @@ from app.kernel.text.cleaning import clean_line
 from app.site.imports.domain.minutes.layout import COLUMN_HEADS, Block
 from app.site.imports.domain.source import SourceParagraph, SourceTable
 
-Labelled = Mapping[str, Sequence[str]]
+TextsByLabel = Mapping[str, Sequence[str]]
 """What stands after each label; "" has what stands before the first."""
 
 _LABELS = {
@@ -80,23 +80,23 @@ _POSTED = re.compile(
 )
 _LISTS = {"members", "substitutes", "others", "absent", "chair", "vice", "secretary"}
 _ASIDE = 8  # points that a name may stand to the left of its label
-_NOBODY = "·"
+_EMPTY_CELL = "·"
 UNPLACED = "unplaced"  # lines with fewer cells than there are labels above them
 _ADJOURNED = re.compile(r"(?:[^,]*journer).*")
-_NEAR = 60  # letters from a word to its day
+_MAX_DATE_DISTANCE = 60  # letters from a word to its day
 
 
-def lines_of(blocks: Iterable[Block]) -> Iterator[str]:
+def flatten_to_lines(blocks: Iterable[Block]) -> Iterator[str]:
     """Yield the lines; of a table row by row, or column by column when its labels are on top."""
     lefts: Sequence[float] = ()  # of labels that stand side by side in a PDF
     for block in blocks:
         if isinstance(block, SourceParagraph):
             if LABEL.match(block.text):
-                lefts = block.starts if _side_by_side(block.text) else ()
-            yield _under(lefts, block)
+                lefts = block.starts if _parse_column_labels(block.text) else ()
+            yield _align_to_columns(lefts, block)
         elif block.name == COLUMN_HEADS:
             continue
-        elif _labels_on_top(block):
+        elif _has_labels_on_top(block):
             for column in range(len(block.lines[0].cells)):
                 for line in block.lines:
                     yield from line.at(column).text.splitlines()
@@ -105,14 +105,14 @@ def lines_of(blocks: Iterable[Block]) -> Iterator[str]:
                 yield from "\t".join(line.filled).splitlines()
 
 
-def _side_by_side(line: str) -> list[str]:
+def _parse_column_labels(line: str) -> list[str]:
     """Return the attendance labels of a line that consists only of several such labels."""
     cells = re.split(r"\t+", line)
     labels = [match.lastgroup or "" for match in map(LABEL.fullmatch, cells) if match]
     return labels if len(labels) == len(cells) > 1 and set(labels) <= _LISTS else []
 
 
-def _under(lefts: Sequence[float], line: SourceParagraph) -> str:
+def _align_to_columns(lefts: Sequence[float], line: SourceParagraph) -> str:
     """Return a line with a cell for each column: a list that has ended leaves no tab in a PDF."""
     parts = line.text.split("\t")
     if not lefts or len(parts) != len(line.starts):
@@ -120,28 +120,28 @@ def _under(lefts: Sequence[float], line: SourceParagraph) -> str:
     cells: list[list[str]] = [[] for _ in lefts]
     for part, start in zip(parts, line.starts, strict=True):
         cells[max(bisect(lefts, start + _ASIDE) - 1, 0)].append(part)
-    return "\t".join(", ".join(cell) or _NOBODY for cell in cells)
+    return "\t".join(", ".join(cell) or _EMPTY_CELL for cell in cells)
 
 
-def _labels_on_top(table: SourceTable) -> bool:
+def _has_labels_on_top(table: SourceTable) -> bool:
     first = [text.split("\n")[0] for text in table.lines[0].filled]
     return len(first) > 1 and all(map(LABEL.fullmatch, first))
 
 
-def labelled(lines: Iterable[str]) -> Labelled:
+def group_by_label(lines: Iterable[str]) -> TextsByLabel:
     """Group the front page's cells under the label that precedes them."""
-    found: dict[str, list[str]] = defaultdict(list)
+    texts_by_label: dict[str, list[str]] = defaultdict(list)
     name = ""
     columns: list[str] = []  # labels side by side, made with tabs
     for line in lines:
         rest, cells = line, re.split(r"\t+", line)
-        if labels := _side_by_side(line):
+        if labels := _parse_column_labels(line):
             columns = labels
             continue
         if columns and not LABEL.match(line):
             for column, cell in zip(columns, cells, strict=False):
-                found[column] += [] if cell == _NOBODY else [clean_line(cell)]
-            found[UNPLACED] += [] if len(cells) == len(columns) else [clean_line(line)]
+                texts_by_label[column] += [] if cell == _EMPTY_CELL else [clean_line(cell)]
+            texts_by_label[UNPLACED] += [] if len(cells) == len(columns) else [clean_line(line)]
             continue
         columns = []
         while rest := rest.strip():
@@ -151,8 +151,8 @@ def labelled(lines: Iterable[str]) -> Labelled:
                 name, rest = label.lastgroup or "", rest[label.end() :]
             else:
                 cell, rest = [*re.split(r"\t| {3,}", rest, maxsplit=1), ""][:2]
-                found[name].append(clean_line(cell))
-    return dict(found)
+                texts_by_label[name].append(clean_line(cell))
+    return dict(texts_by_label)
 
 
 def _list_days(texts: Iterable[str], year: int | None = None) -> Iterator[date]:
@@ -163,7 +163,7 @@ def _list_days(texts: Iterable[str], year: int | None = None) -> Iterator[date]:
                 yield parsing.parse_date(match["day"], year=year)
 
 
-def keep_first_day(text: str) -> str:
+def shorten_date_ranges(text: str) -> str:
     """Return a text with "30 maj" in the place of "30–31 maj"."""
 
     def shorten(days: re.Match[str]) -> str:
@@ -175,19 +175,23 @@ def keep_first_day(text: str) -> str:
     return _SEVERAL_DAYS.sub(shorten, text)
 
 
-def find_day(when: Sequence[str], title: Sequence[str], filename: str) -> tuple[date | None, str]:
+def find_day(
+    date_texts: Sequence[str], title: Sequence[str], filename: str
+) -> tuple[date | None, str]:
     """Find the meeting date and any doubt about it; ``date_texts`` are labelled as such."""
-    named = next(_list_days([filename]), None)
-    years = _YEAR.findall(" ".join([str(named), *when, *title, filename]))
+    filename_day = next(_list_days([filename]), None)
+    years = _YEAR.findall(" ".join([str(filename_day), *date_texts, *title, filename]))
     heads = [text for text in title if _TITLE.search(text) or DAY.fullmatch(text)]
-    for texts in (when, heads, title):
+    for texts in (date_texts, heads, title):
         if days := list(_list_days(texts)):
-            if others := {named or days[0], *(days if texts is heads else ())} - {days[0]}:
-                return days[0], f"Filen nämner också {min(others)}."
+            if other_days := {filename_day or days[0], *(days if texts is heads else ())} - {
+                days[0]
+            }:
+                return days[0], f"Filen nämner också {min(other_days)}."
             return days[0], "Är det sammanträdets datum?" if texts is title else ""
         if years and (day := next(_list_days(texts, int(years[0])), None)):
             return day, "Datumet står utan årtal. Kontrollera året."
-    return named, "Datumet är hämtat ur filnamnet." if named else ""
+    return filename_day, "Datumet är hämtat ur filnamnet." if filename_day else ""
 
 
 def find_stated_range(texts: Iterable[str]) -> tuple[int, int] | None:
@@ -196,32 +200,36 @@ def find_stated_range(texts: Iterable[str]) -> tuple[int, int] | None:
     return (int(match[1]), int(match[2])) if match else None
 
 
-def attested_on(text: str) -> date | None:
+def find_attestation_date(text: str) -> date | None:
     """Return the day that the minutes say they were attested."""
-    return _day_after(_ATTESTED, text, until="anslag|tillkännag|sammanträdes")
+    return _find_date_after(_ATTESTED, text, until="anslag|tillkännag|sammanträdes")
 
 
-def posted_on(text: str) -> date | None:
+def find_posting_date(text: str) -> date | None:
     """Return the day that the minutes say their notice went up."""
-    return _day_after(_POSTED, text, until="ned|ner|sammanträdes")
+    return _find_date_after(_POSTED, text, until="ned|ner|sammanträdes")
 
 
-def _day_after(word: re.Pattern[str], text: str, *, until: str) -> date | None:
+def _find_date_after(word: re.Pattern[str], text: str, *, until: str) -> date | None:
     rests = (re.split(rf"(?i)\b(?:{until})", text[m.end() :])[0] for m in word.finditer(text))
     days = (day for rest in rests for day in DAY.finditer(clean_line(rest)))
-    return next(_list_days(day[0] for day in days if day.end() <= _NEAR), None)
+    return next(_list_days(day[0] for day in days if day.end() <= _MAX_DATE_DISTANCE), None)
 
 
-def hours(texts: Iterable[str]) -> tuple[str, str]:
+def find_meeting_times(texts: Iterable[str]) -> tuple[str, str]:
     """Return when the meeting began and ended, as they are written."""
     match = _HOURS.search(DAY.sub("", " ".join(texts)))
     return (match[1], match[2] or "") if match else ("", "")
 
 
-def place(texts: Iterable[str]) -> str:
+def extract_place(texts: Iterable[str]) -> str:
     """Return the text of "Plats och tid" without the date and times."""
-    left = (_HOURS.sub("", DAY.sub("", _ADJOURNED.sub("", text))) for text in texts)
-    return ", ".join(filter(None, (part.strip(" .") for one in left for part in one.split(","))))
+    remainders = (_HOURS.sub("", DAY.sub("", _ADJOURNED.sub("", text))) for text in texts)
+    return ", ".join(
+        filter(
+            None, (part.strip(" .") for remainder in remainders for part in remainder.split(","))
+        )
+    )
 
 
 def find_stray_hours(lines: Iterable[str]) -> list[str]:
@@ -230,8 +238,14 @@ def find_stray_hours(lines: Iterable[str]) -> list[str]:
     return [match.string for match in matches if match[2] and match[0][0] in "Kk"][:1]
 
 
-def place_by_hours(texts: Iterable[str]) -> str:
+def find_place_beside_times(texts: Iterable[str]) -> str:
     """Return the text beside the times, for minutes that have no label for the place."""
     matches = (_HOURS.search(DAY.sub("", text)) for text in texts)
-    beside = (one.string[one.end() :] or one.string[: one.start()] for one in matches if one)
-    return place(one for one in beside if not re.search(r"(?i)mötet?\b|sammanträdet?\b", one))
+    adjacent_texts = (
+        match.string[match.end() :] or match.string[: match.start()] for match in matches if match
+    )
+    return extract_place(
+        candidate
+        for candidate in adjacent_texts
+        if not re.search(r"(?i)mötet?\b|sammanträdet?\b", candidate)
+    )

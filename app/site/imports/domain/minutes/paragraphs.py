@@ -8,22 +8,22 @@ from itertools import chain, groupby
 from app.kernel.text.cleaning import clean_line
 from app.site.imports.domain.minutes.front import DAY
 from app.site.imports.domain.minutes.layout import (
-    ABOUT,
     ATT,
+    BACKGROUND_LABEL_PATTERN,
     BULLET,
-    COUNTED,
+    LIST_NUMBER_PATTERN,
     Block,
     Section,
-    decides,
+    match_decision_opening,
 )
-from app.site.imports.domain.source import SourceParagraph, SourceTable, key, table_of
+from app.site.imports.domain.source import SourceParagraph, SourceTable, build_table, comparison_key
 
 _NUMBER = r"(?P<number>(?:[A-ZÅÄÖ]{1,6}[ ./-]?)?\d{1,6}(?:[-–/:.]\d{1,6}){1,2})"
 _DNR = re.compile(
     rf"[(,]?\s*\b(?i:d\.?nr|diarienr|diarienummer|ärendenr|ärendenummer)[.:\s]*{_NUMBER}\.?\)?"
 )
 _BARE_NUMBER = re.compile(rf"(?:^|\t|[(\[](?!20\d\d[-–/]20\d\d)(?=\S*[)\]]$)){_NUMBER}[)\]]?$")
-_SENT = re.compile(
+_DISPATCH_PATTERN = re.compile(
     r"(?:(?:beslut(?:et)?|protokollsutdrag|utdrag|kopia)(?: ska)?(?: skickas| sänds| expedieras)?"
     r" till(?=\s*[:\t]|$)|(?:beslut(?:et)? )?(?:skickas|expedieras|expedierat) till\b"
     r"|(?:exp|expedieras|\w*expediering|sändlista|delges|delgivning|\w*utdrag)"
@@ -59,7 +59,7 @@ _NEXT_CLAUSE = re.compile(
     r"((?:(?! att ).)+?(?=(?:[,;]? (?:samt|och)|;) att )|.+?(?=\. Att )).*? [Aa]tt (.+)"
 )
 _IN_THE_LINE = re.compile(r"(?<=[.!]) +(?=[-•] |\w+ (?:beslutar|beslutade|beslöt)\b|Beslut:)")
-_A_SENTENCE = 5  # words
+_MIN_SENTENCE_WORDS = 5  # words
 _OF_APPEAL = re.compile(r"Beslutet (?:kan|får) (?:inte )?överklagas")
 _RECEIVERS = re.compile(r"\s*[,;]\s*| (?:och|samt) (?=[A-ZÅÄÖ])(?!\w+ kommuner)")
 
@@ -74,7 +74,7 @@ class _Passage:
     is_own: bool = True  # no other body is named as the one that decides
     is_labelled: bool = False
 
-    def takes(self, text: str) -> bool:
+    def accepts_line(self, text: str) -> bool:
         """Say whether a line belongs here; a decision in marked clauses ends at an unmarked one."""
         has_ended = self.items and _is_marked(self.items[-1]) and not _is_marked(text)
         return self.kind != "decision" or not (has_ended or _OF_APPEAL.match(text))
@@ -94,31 +94,36 @@ class Suggestion:
     doubt: str = ""
 
 
-def suggest(section: Section, body: str, own_name: str) -> Suggestion:
+def suggest_paragraph(section: Section, body: str, own_name: str) -> Suggestion:
     """Parse a § into heading, case and decision; ``own_name`` names the association."""
     paragraph, passages = Suggestion(section.number), [_Passage("text")]
-    heading, *run_in = _run_in(section.rest.text)
+    heading, *run_in = _split_run_in_heading(section.rest.text)
     first = (replace(section.rest, text=heading), *map(SourceParagraph, run_in))
-    for n, block in enumerate((*first, *with_tables(section.blocks[1:]))):
+    for n, block in enumerate((*first, *convert_tabbed_lines(section.blocks[1:]))):
         if isinstance(block, SourceTable):
             paragraph.tables.append([list(map(clean_line, row)) for row in list_rows(block)])
             continue
-        text, bold = _take_case_number(paragraph, block.text), block.bold or block.heading
+        text, bold = _extract_case_number(paragraph, block.text), block.bold or block.heading
         if not text or _RULED.match(text):
             continue
         is_first = not (paragraph.heading or passages[0].lines or passages[1:])
-        is_sentence = text.endswith(".") and (n or len(text.split()) >= _A_SENTENCE)
-        if is_first and not (decides(text) or (is_sentence and not bold)):
+        is_sentence = text.endswith(".") and (n or len(text.split()) >= _MIN_SENTENCE_WORDS)
+        if is_first and not (match_decision_opening(text) or (is_sentence and not bold)):
             paragraph.heading = clean_line(text)
         else:
             _add_line(passages, text, body, bold=bold)
     candidates = [passage for passage in passages if passage.kind == "decision"]
-    own = [passage for passage in candidates if passage.is_own and passage.items]
-    chosen = [passage for passage in own if passage.is_labelled] or own
+    own_decisions = [passage for passage in candidates if passage.is_own and passage.items]
+    chosen = [passage for passage in own_decisions if passage.is_labelled] or own_decisions
     paragraph.clauses = [clause for passage in chosen for clause in _list_clauses(passage.items)]
-    sent = [item for passage in passages if passage.kind == "sent" for item in passage.items]
+    dispatch_lines = [
+        item for passage in passages if passage.kind == "sent" for item in passage.items
+    ]
     paragraph.dispatch_to = [
-        name for item in sent for name in _RECEIVERS.split(_bare(item).rstrip(".")) if name
+        name
+        for item in dispatch_lines
+        for name in _RECEIVERS.split(_strip_list_marker(item).rstrip("."))
+        if name
     ]
     paragraph.background = "\n".join(
         clean_line(BULLET.sub("- ", line, 1) if BULLET.match(line) else line)
@@ -127,9 +132,13 @@ def suggest(section: Section, body: str, own_name: str) -> Suggestion:
         for line in passage.lines
     )
     paragraph.doubt = _describe_doubt(paragraph, passages, body)
-    for match in filter(None, (decides(line) for passage in chosen for line in passage.lines)):
-        whose = re.split(" (?:för|i) ", subject := match["subject"] or "", maxsplit=1)[1:]
-        if whose and not all(key(word) in key(own_name) for word in whose[0].split()):
+    for match in filter(
+        None, (match_decision_opening(line) for passage in chosen for line in passage.lines)
+    ):
+        organisation = re.split(" (?:för|i) ", subject := match["subject"] or "", maxsplit=1)[1:]
+        if organisation and not all(
+            comparison_key(word) in comparison_key(own_name) for word in organisation[0].split()
+        ):
             paragraph.doubt = f"”{subject.strip()}” kan vara en annan organisations styrelse."
     return paragraph
 
@@ -153,28 +162,32 @@ def _describe_doubt(paragraph: Suggestion, passages: Sequence[_Passage], body: s
     is_quoted = above.kind == "aside" or (above.is_labelled and not above.lines)
     is_listed = all(map(_is_marked, decision.items)) or all(map(ATT.match, paragraph.clauses))
     is_prose = decision.items[1:] and not is_listed
-    goes_on = any(passage.kind == "text" and not passage.is_labelled for passage in below)
-    is_unclear = is_prose or goes_on or (not decision.is_labelled and (is_quoted or body_acts))
+    has_more_text = any(passage.kind == "text" and not passage.is_labelled for passage in below)
+    is_unclear = (
+        is_prose or has_more_text or (not decision.is_labelled and (is_quoted or body_acts))
+    )
     return "Det är oklart var beslutet börjar och slutar." if is_unclear else ""
 
 
 def _add_line(passages: list[_Passage], text: str, body: str, *, bold: bool) -> None:
     last, rest = passages[-1], text
     is_fresh = not last.items  # only a label has come so far
-    if match := _SENT.match(text):
+    if match := _DISPATCH_PATTERN.match(text):
         passages.append(_Passage("sent"))
         rest = text[match.end() :]
     elif _PROPOSED.match(text):
         passages.append(_Passage("proposal"))
         rest = text.partition(":")[2].strip()
-    elif match := decides(text):
+    elif match := match_decision_opening(text):
         if match["label"] or not (is_fresh and last.kind in {"decision", "proposal"}):
             passages.append(_Passage("decision", is_labelled=bool(match["label"])))
-        passages[-1].is_own &= all(_is_own(match[who], body) for who in ("owner", "subject"))
+        passages[-1].is_own &= all(
+            _is_own_body(match[group_name], body) for group_name in ("owner", "subject")
+        )
         rest = text[match.end() :]
         if match["lead"] and rest and not (ATT.match(f"{rest} ") or ":" in match["lead"]):
             rest = text[match.start("lead") :]
-    elif match := ABOUT.match(text):
+    elif match := BACKGROUND_LABEL_PATTERN.match(text):
         passages.append(_Passage("text", is_labelled=True))
         text = rest = text[match.end() :]
     elif _OTHER.match(text) or (
@@ -183,22 +196,22 @@ def _add_line(passages: list[_Passage], text: str, body: str, *, bold: bool) -> 
         passages.append(_Passage("aside"))
     elif last.kind in {"text", "aside"} and re.match(r"(?:att|ATT)(?:\t| {2})", text):
         passages.append(_Passage("decision"))
-    elif not last.takes(text):
+    elif not last.accepts_line(text):
         passages.append(_Passage("text", is_labelled=bool(_OF_APPEAL.match(text))))
     passages[-1].lines += filter(None, [text])
     passages[-1].items += [rest] if rest.lower().rstrip(":") not in {"", "att"} else []
 
 
-def _is_own(subject: str | None, body: str) -> bool:
+def _is_own_body(subject: str | None, body: str) -> bool:
     """Say whether the one that decides is the meeting's own body, or is not named."""
-    name = key(re.split(" (?:för|i) ", subject or "")[0])
+    name = comparison_key(re.split(" (?:för|i) ", subject or "")[0])
     name = re.sub(r"^(?:samordnings)?förbund(?:ets|et|s)|^mötet$|^det$", "", name)
-    return any(key(part).endswith(name) for part in re.split(r"[()]", body))
+    return any(comparison_key(part).endswith(name) for part in re.split(r"[()]", body))
 
 
 def _list_clauses(items: Sequence[str]) -> Iterator[str]:
     """Yield att-clauses, or else the sentences as they are written."""
-    texts = [_bare(item) for item in items]
+    texts = [_strip_list_marker(item) for item in items]
     if texts[0][:1].isupper() and not (ATT.match(texts[0]) or _INFINITIVE.match(texts[0])):
         yield from texts
         return
@@ -206,9 +219,9 @@ def _list_clauses(items: Sequence[str]) -> Iterator[str]:
         clause = text[att.end() :] if (att := ATT.match(text)) else text
         if not att and (_INFINITIVE.match(clause) or clause.startswith("Paragrafen ")):
             clause = clause[0].lower() + clause[1:]
-        while two := _NEXT_CLAUSE.fullmatch(clause):
-            yield f"att {two[1]}"
-            clause = two[2]
+        while split_match := _NEXT_CLAUSE.fullmatch(clause):
+            yield f"att {split_match[1]}"
+            clause = split_match[2]
         yield f"att {_JOINT.sub('', clause)}"
 
 
@@ -216,7 +229,7 @@ def _split_sentences(text: str) -> list[str]:
     return [text] if ATT.match(text) else _NEXT_SENTENCE.split(text)
 
 
-def _take_case_number(paragraph: Suggestion, text: str) -> str:
+def _extract_case_number(paragraph: Suggestion, text: str) -> str:
     """Move the case's number out of the heading, or of a line of its own."""
     match = _DNR.fullmatch(text)
     if not paragraph.heading:
@@ -234,38 +247,38 @@ def list_rows(table: SourceTable) -> list[list[str]]:
 
 
 def _is_marked(text: str) -> bool:
-    return bool(ATT.match(text) or BULLET.match(text) or COUNTED.match(text))
+    return bool(ATT.match(text) or BULLET.match(text) or LIST_NUMBER_PATTERN.match(text))
 
 
-def _run_in(rest: str) -> list[str]:
+def _split_run_in_heading(rest: str) -> list[str]:
     """Split a heading from text on the same line, and that text from its decision."""
     heading, colon, text = rest.partition(": ")
-    if not colon or not text.rstrip().endswith(".") or len(text.split()) < _A_SENTENCE:
+    if not colon or not text.rstrip().endswith(".") or len(text.split()) < _MIN_SENTENCE_WORDS:
         return [rest]
     return [heading, *_IN_THE_LINE.split(text.strip())]
 
 
-def with_tables(blocks: Sequence[Block]) -> Iterator[Block]:
+def convert_tabbed_lines(blocks: Sequence[Block]) -> Iterator[Block]:
     """Convert runs of lines with equally many tabs into tables."""
-    for width, own in groupby(blocks, key=_width):
-        run = list(own)
+    for width, group in groupby(blocks, key=_count_columns):
+        run = list(group)
         if width > 1 and len(run) > 1:
-            yield table_of(
-                re.split(r"\t+", one.text) for one in run if isinstance(one, SourceParagraph)
+            yield build_table(
+                re.split(r"\t+", line.text) for line in run if isinstance(line, SourceParagraph)
             )
         else:
             yield from run
 
 
-def _width(block: Block) -> int:
+def _count_columns(block: Block) -> int:
     if isinstance(block, SourceTable):
         return 0
-    marks = (ATT, BULLET, COUNTED, _SENT, _DNR, ABOUT)
-    marked = decides(block.text) or any(mark.match(block.text) for mark in marks)
+    marks = (ATT, BULLET, LIST_NUMBER_PATTERN, _DISPATCH_PATTERN, _DNR, BACKGROUND_LABEL_PATTERN)
+    marked = match_decision_opening(block.text) or any(mark.match(block.text) for mark in marks)
     return 0 if marked else len(re.split(r"\t+", block.text))
 
 
-def _bare(text: str) -> str:
+def _strip_list_marker(text: str) -> str:
     """Return a line without its bullet or number."""
-    mark = BULLET.match(text) or COUNTED.match(text)
+    mark = BULLET.match(text) or LIST_NUMBER_PATTERN.match(text)
     return clean_line(text[mark.end() :] if mark else text)

@@ -74,7 +74,7 @@ def add_missing_objects(session):
     questions.ask_question(session, actor=owner, application_id=draft_id, text="Får vi söka?")
     colleague = Colleague("Kim", "Holm", "kim@example.org", WriterPart.WRITE)
     invitations.invite(session, actor=owner, application_id=draft_id, colleague=colleague)
-    moving.add(session, actor=director, readings=[])
+    moving.add_to_draft(session, actor=director, readings=[])
     frozen = session.scalar(select(Meeting).filter_by(state=MeetingState.FROZEN))
     freezing.unlock_minutes(session, actor=director, meeting=frozen, reason="Ett namn är fel")
     freezing.freeze_minutes(session, actor=director, meeting=frozen)

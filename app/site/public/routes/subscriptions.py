@@ -15,7 +15,7 @@ from app.kernel.http.web import GET_POST, ViewResponse, flash_and_redirect, redi
 from app.site.public import queries, routes, services
 
 
-class AskForm(Form):
+class SubscribeForm(Form):
     """The e-mail address to subscribe."""
 
     email = EmailField("Din e-postadress", "Skriv din e-postadress.")
@@ -27,11 +27,13 @@ def ask() -> ViewResponse:
     """Take a subscription request; the response never reveals an existing subscription."""
     if not organisation.get_charter(db.session()).decisions_by_mail:
         raise NotFound
-    form = AskForm()
+    form = SubscribeForm()
     if form.validate_on_submit():
         try:
             with db.transaction() as session:
-                services.ask(session, email=form.email.data or "", place=client_network())
+                services.request_subscription(
+                    session, email=form.email.data or "", network=client_network()
+                )
         except DomainError as error:
             form.add_domain_error(error)
         else:
@@ -50,17 +52,17 @@ def asked() -> ViewResponse:
 @requires(PUBLIC)
 def answer(key: str) -> ViewResponse:
     """Show the confirm or unsubscribe button; mail scanners open the link too."""
-    found = queries.subscription(db.session(), key)
-    page = render_template("site/public/answer.html", found=found, key=key, form=Form())
-    return page, HTTPStatus.OK if found else HTTPStatus.GONE
+    subscription = queries.find_subscription_by_key(db.session(), key)
+    page = render_template("site/public/answer.html", found=subscription, key=key, form=Form())
+    return page, HTTPStatus.OK if subscription else HTTPStatus.GONE
 
 
 @routes.pages.post("/med-e-post/<key>/bekrafta")
 @requires(PUBLIC)
 def confirm(key: str) -> ViewResponse:
     """Confirm an e-mail subscription."""
-    return _does(
-        services.confirm,
+    return _run_subscription_action(
+        services.confirm_subscription,
         key,
         "Klart. Du får ett e-postmeddelande nästa gång ett protokoll är justerat.",
     )
@@ -70,13 +72,18 @@ def confirm(key: str) -> ViewResponse:
 @requires(PUBLIC)
 def leave(key: str) -> ViewResponse:
     """Unsubscribe and delete the e-mail address."""
-    return _does(services.leave, key, "Du får inga fler meddelanden, och din adress är borttagen.")
+    return _run_subscription_action(
+        services.unsubscribe, key, "Du får inga fler meddelanden, och din adress är borttagen."
+    )
 
 
-def _does(act: Callable[..., None], key: str, told: str) -> ViewResponse:
+def _run_subscription_action(service: Callable[..., None], key: str, message: str) -> ViewResponse:
     """Run the service for a subscription, or show the link's page if it is used up."""
-    if not Form().validate_on_submit() or queries.subscription(db.session(), key) is None:
+    if (
+        not Form().validate_on_submit()
+        or queries.find_subscription_by_key(db.session(), key) is None
+    ):
         return answer(key)
     with db.transaction() as session:
-        act(session, key=key)
-    return flash_and_redirect(told, "decisions.index")
+        service(session, key=key)
+    return flash_and_redirect(message, "decisions.index")
