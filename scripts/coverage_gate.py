@@ -17,19 +17,19 @@ def shortfalls(report: dict[str, Any]) -> list[str]:
     """List the files under 100 % (domain, policies, services) and the rest under 90 % together."""
     if not any(map(WHOLE.match, report["files"])):
         return ["The report has no domain, policies or services."]
-    found, covered, wanted = [], 0.0, 0.0
+    failures, covered, total = [], 0.0, 0.0
     for name, file in sorted(report["files"].items()):
         summary = file["summary"]
         if WHOLE.match(name):
             if summary["percent_covered"] < ALL:
                 missing = file.get("missing_lines", []), file.get("missing_branches", [])
-                found.append(f"{name}: {summary['percent_covered']:.1f} %, missing {missing}")
+                failures.append(f"{name}: {summary['percent_covered']:.1f} %, missing {missing}")
         else:
             covered += summary["covered_lines"] + summary.get("covered_branches", 0)
-            wanted += summary["num_statements"] + summary.get("num_branches", 0)
-    share = 100 * covered / wanted if wanted else 100.0
+            total += summary["num_statements"] + summary.get("num_branches", 0)
+    share = 100 * covered / total if total else 100.0
     print(f"Coverage outside domain, policies and services: {share:.1f} % (at least {REST:.0f} %)")
-    return found if share >= REST else [*found, f"the rest: {share:.1f} %"]
+    return failures if share >= REST else [*failures, f"the rest: {share:.1f} %"]
 
 
 if __name__ == "__main__":

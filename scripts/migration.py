@@ -34,24 +34,24 @@ def main(message: str, renamed: Sequence[str]) -> None:
     if not message:
         sys.exit('Say what it does: make migration m="add the number of a case"')
     models = schema.load_metadata(PACKAGES)
-    said: list[str] = []
+    backfill_notes: list[str] = []
     risks: list[str] = []
 
     def complete(_context: Any, _revision: Any, scripts: list[ops.MigrationScript]) -> None:
-        risks.extend(migrations.risks(scripts[0]))
-        said.extend(migrations.give_values(scripts[0], models))
-        migrations.rename(scripts[0], renames)
+        risks.extend(migrations.list_risks(scripts[0]))
+        backfill_notes.extend(migrations.add_backfill_steps(scripts[0], models))
+        migrations.add_rename_steps(scripts[0], renames)
 
     with tempfile.TemporaryDirectory() as folder:
-        address = f"sqlite:///{folder}/empty.sqlite3"
-        config = alembic_config(address)
+        database_url = f"sqlite:///{folder}/empty.sqlite3"
+        config = alembic_config(database_url)
         config.set_main_option("file_template", "%%(rev)s_%%(slug)s")
         number = f"{len(list(VERSIONS.glob('*.py'))) + 1:03d}"
-        earlier = _listed(ScriptDirectory.from_config(config))
+        earlier_triggers = _list_migration_triggers(ScriptDirectory.from_config(config))
         command.upgrade(config, "head")
         try:
-            renames = [migrations.Rename.read(one) for one in renamed]
-            _apply(renames, address)
+            renames = [migrations.Rename.read(spec) for spec in renamed]
+            _apply_renames(renames, database_url)
             command.revision(
                 config,
                 message,
@@ -63,31 +63,31 @@ def main(message: str, renamed: Sequence[str]) -> None:
             sys.exit("\n".join([str(error), *risks]))
     HEAD.write_text(f"{number}\n")
     path = next(VERSIONS.glob(f"{number}_*.py"))
-    path.write_text(_with_triggers(path.read_text(), earlier))
+    path.write_text(_add_trigger_changes(path.read_text(), earlier_triggers))
     print(f"Wrote {path.relative_to(ROOT)}. Read it before you keep it.")
-    if said:
-        print("Rows that are there get:", *said, sep="\n  ")
+    if backfill_notes:
+        print("Rows that are there get:", *backfill_notes, sep="\n  ")
     if risks:
         print("Think of databases with rows:", *risks, sep="\n  ")
 
 
-def _apply(renames: Sequence[migrations.Rename], address: str) -> None:
-    engine = make_engine(address)
+def _apply_renames(renames: Sequence[migrations.Rename], database_url: str) -> None:
+    engine = make_engine(database_url)
     try:
         with engine.begin() as connection:
-            for one in renames:
-                connection.exec_driver_sql(one.statement())
+            for rename in renames:
+                connection.exec_driver_sql(rename.statement())
     except OperationalError as error:
         raise migrations.Undecidable(f"Nothing can be renamed so: {error.orig}") from error
     finally:
         engine.dispose()
 
 
-def _listed(script: ScriptDirectory) -> list[append_only.MigrationTriggers]:
+def _list_migration_triggers(script: ScriptDirectory) -> list[append_only.MigrationTriggers]:
     return [getattr(r.module, "TRIGGERS", {}) for r in script.walk_revisions()][::-1]
 
 
-def _with_triggers(text: str, earlier: list[append_only.MigrationTriggers]) -> str:
+def _add_trigger_changes(text: str, earlier: list[append_only.MigrationTriggers]) -> str:
     """Add the triggers that are new, changed or gone; migrations/env.py makes them so."""
     lines = []
     for dialect in append_only.DRIVERS:

@@ -39,8 +39,8 @@ def main(version: str) -> None:
     with tempfile.TemporaryDirectory(prefix="klubba-release-") as folder:
         stored = Path(folder) / "stored"
         stored.mkdir()
-        store(stored, Path(folder))
-        offered.write(number)
+        store_demo_snapshot(stored, Path(folder))
+        offered.write_release_interface(number)
         pack(stored, offered.RELEASES / f"{number}.tar.xz")
     gather(ROOT, version, datetime.now(UTC).date())
     print(f"{version} is made, as number {number} in tests/releases. Read CHANGELOG.md, run")
@@ -65,47 +65,51 @@ def following(releases: Path) -> int:
 def pack(stored: Path, archive: Path) -> None:
     """Pack the stored files into an archive, without the local user's name."""
 
-    def unnamed(member: tarfile.TarInfo) -> tarfile.TarInfo:
+    def strip_owner(member: tarfile.TarInfo) -> tarfile.TarInfo:
         member.uid = member.gid = 0
         member.uname = member.gname = ""
         return member
 
     with tarfile.open(archive, "w:xz") as packed:
-        packed.add(stored, ".", filter=unnamed)
+        packed.add(stored, ".", filter=strip_owner)
 
 
 def gather(root: Path, version: str, today: date) -> None:
     """Move the changelog fragments to the top of CHANGELOG.md, and set the version."""
-    told = sorted((root / "changelog.d").glob("*.md"))
-    changes = "\n\n".join(path.read_text("utf-8").strip() for path in told)
+    fragments = sorted((root / "changelog.d").glob("*.md"))
+    changes = "\n\n".join(path.read_text("utf-8").strip() for path in fragments)
     section = f"## {version}, {today}\n\n{changes or 'Nothing to know or to do.'}\n\n"
     log = root / "CHANGELOG.md"
     before, heading, after = log.read_text("utf-8").partition("\n## ")
     log.write_text(f"{before}\n{section}{heading.lstrip()}{after}", "utf-8")
-    for path in told:
+    for path in fragments:
         path.unlink()
-    place = root / "app" / "__init__.py"
-    written, times = _VERSION.subn(rf"\g<1>{version}\g<2>", place.read_text("utf-8"))
-    if times != 1:
-        sys.exit(f"{place} sets no __version__.")
-    place.write_text(written, "utf-8")
+    init_path = root / "app" / "__init__.py"
+    new_source, replacement_count = _VERSION.subn(
+        rf"\g<1>{version}\g<2>", init_path.read_text("utf-8")
+    )
+    if replacement_count != 1:
+        sys.exit(f"{init_path} sets no __version__.")
+    init_path.write_text(new_source, "utf-8")
 
 
-def store(stored: Path, work: Path) -> None:
+def store_demo_snapshot(stored: Path, work: Path) -> None:
     """Store backups and exported files of the demo data, as an installation has them."""
     postgres.make_run_directory()
     try:
-        addresses = {
+        database_urls = {
             "sqlite": f"sqlite:///{work}/sqlite/klubba.sqlite3",
             "postgresql": create_postgresql("release"),
         }
-        with ThreadPoolExecutor() as both:
-            jobs = [both.submit(_back_up, stored, work / k, url) for k, url in addresses.items()]
+        with ThreadPoolExecutor() as executor:
+            jobs = [
+                executor.submit(_back_up, stored, work / k, url) for k, url in database_urls.items()
+            ]
             for job in jobs:
                 job.result()
     finally:
         postgres.clear_run_directory()
-    with create_engine(addresses["sqlite"]).connect() as connection:
+    with create_engine(database_urls["sqlite"]).connect() as connection:
         day = str(connection.scalar(text(MEETING)))
         name = str(connection.scalar(text(APPLICATION)))
     home = work / "sqlite"
@@ -115,18 +119,18 @@ def store(stored: Path, work: Path) -> None:
         (stored / schema).write_bytes((ROOT / "docs/reference" / schema).read_bytes())
 
 
-def _back_up(stored: Path, home: Path, address: str) -> None:
-    _run(home, address, "prepare")
-    _run(home, address, "audit", "seal")
-    _run(home, address, "backup", str(stored / f"backup-{home.name}"))
+def _back_up(stored: Path, home: Path, database_url: str) -> None:
+    _run(home, database_url, "prepare")
+    _run(home, database_url, "audit", "seal")
+    _run(home, database_url, "backup", str(stored / f"backup-{home.name}"))
 
 
-def _run(home: Path, address: str, *words: str) -> bytes:
+def _run(home: Path, database_url: str, *arguments: str) -> bytes:
     """Run a command of the program, with nothing of this machine's own settings."""
     environment = {"PATH": os.environ["PATH"], "LANG": "C.UTF-8", "KLUBBA_HOME": str(home)}
-    if address:
-        environment["DATABASE_URL"] = address
-    command = [sys.executable, "-m", "app.command", *words]
+    if database_url:
+        environment["DATABASE_URL"] = database_url
+    command = [sys.executable, "-m", "app.command", *arguments]
     return subprocess.run(command, env=environment, check=True, stdout=subprocess.PIPE).stdout
 
 

@@ -23,7 +23,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 BIN = ROOT / ".venv" / "bin"
-PATIENCE = 300
+TIMEOUT_SECONDS = 300
 LOGIN = {"email": "helena@klubba.example", "password": "klubbslag-i-norr"}
 DAY = "2016-11-18"
 PARAGRAPHS = ("§ 57", "§ 70")
@@ -63,7 +63,7 @@ def serve(start: list[str], folder: Path, environment: dict[str, str]) -> Iterat
     with log.open("w") as out:
         run = subprocess.Popen(start, env=environment, cwd=folder, stdout=out, stderr=out)
     try:
-        yield _address(run, log)
+        yield _wait_for_url(run, log)
     finally:
         run.send_signal(signal.SIGTERM)
         run.wait()
@@ -80,25 +80,25 @@ def _install(folder: Path) -> Path:
     return home / "bin" / "klubba"
 
 
-def _address(run: subprocess.Popen[bytes], log: Path) -> str:
+def _wait_for_url(run: subprocess.Popen[bytes], log: Path) -> str:
     """Wait until the address is printed, and return it."""
-    deadline = time.monotonic() + PATIENCE
-    while not (found := re.search(r"svarar på (\S+)", log.read_text())):
+    deadline = time.monotonic() + TIMEOUT_SECONDS
+    while not (match := re.search(r"svarar på (\S+)", log.read_text())):
         if run.poll() is not None or time.monotonic() > deadline:
             sys.exit(f"{log.read_text()}\nKlubba did not start.")
         time.sleep(0.1)
-    return found[1]
+    return match[1]
 
 
-def log_in(address: str) -> None:
+def log_in(base_url: str) -> None:
     """Log in as the director, and exit if that fails."""
     browser = urllib.request.build_opener(
         urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor(CookieJar())
     )
-    with browser.open(f"{address}/logga-in") as page:
+    with browser.open(f"{base_url}/logga-in") as page:
         token = re.search(r'name="csrf_token" value="([^"]+)"', page.read().decode())
     form = urllib.parse.urlencode({**LOGIN, "csrf_token": token[1] if token else ""}).encode()
-    with browser.open(f"{address}/logga-in", form) as page:
+    with browser.open(f"{base_url}/logga-in", form) as page:
         if "Logga ut" not in page.read().decode():
             sys.exit("The demonstration's director could not log in.")
 

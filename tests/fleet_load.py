@@ -84,7 +84,7 @@ def _create_template(folder: Path, secret: str) -> tuple[list[str], str]:
             worker.run_round(settings, create_mailer(settings))
         with db.new_session(read_only=True) as session:
             day = session.scalar(text("SELECT held_on FROM meeting WHERE state = 'in_session'"))
-    costs = crawl.crawl(app, bench.signed_in(app), rounds=0, of_a_kind=1)
+    costs = crawl.crawl(app, bench.log_in_as_director(app), rounds=0, max_per_endpoint=1)
     paths = sorted(cost.path for cost in costs if cost.is_page and cost.status == 200)
     target = db.make_engine(database.create_postgresql("fleet_template"))
     backup.copy_database(app.extensions["engine"], target)

@@ -37,7 +37,7 @@ def run_demo(*, if_empty: bool, in_production: bool) -> None:
 
 
 def _print_logins() -> None:
-    for email, name, role in people.logins():
+    for email, name, role in people.list_logins():
         click.echo(f"  {email:32} {name:20} {role}")
     click.echo(f"Lösenordet är {seed_people.PASSWORD} för alla.")
     click.echo(f"Koden vid underskrift visas av: {COMMAND} demo-code")
@@ -49,7 +49,7 @@ def demo_code() -> None:
     with db.new_session() as session:
         if not people.is_demonstration(session):
             raise click.ClickException("Databasen är inte demonstrationen.")
-    click.echo(seed_people.code_now())
+    click.echo(seed_people.current_totp_code())
 
 
 @click.command("bench")

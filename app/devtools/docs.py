@@ -13,7 +13,7 @@ from flask import Flask
 
 from app import PACKAGES, create_app
 from app.config import ROOT, Settings
-from app.devtools.permission_matrix import as_csv
+from app.devtools.permission_matrix import render_permission_matrix
 from app.documents.kinds import KINDS, DocumentKind
 from app.documents.word.vocabulary import Empty, Entry, Flag, Group, Rows
 from app.funding.casework.exchange import APPLICATION
@@ -38,34 +38,40 @@ _WORDS = {
 }
 
 
-def _guide(text: str) -> str:
+def _render_template_guide(text: str) -> str:
     """Return the guide with the tables that the vocabularies give."""
-    return text.partition(_START)[0].rstrip() + "\n" + "".join(map(_section, KINDS.values()))
+    return (
+        text.partition(_START)[0].rstrip()
+        + "\n"
+        + "".join(map(_render_field_section, KINDS.values()))
+    )
 
 
-def _section(kind: DocumentKind) -> str:
-    rows = "\n".join(_rows(kind))
+def _render_field_section(kind: DocumentKind) -> str:
+    rows = "\n".join(_list_field_rows(kind))
     return f"{_START}{kind.title.lower()}\n\n| Fält | Innehåll | Krav |\n|---|---|---|\n{rows}\n"
 
 
-def _rows(kind: DocumentKind) -> Iterator[str]:
+def _list_field_rows(kind: DocumentKind) -> Iterator[str]:
     for path, entry in kind.vocabulary.paths.items():
         if not isinstance(entry, Group):
-            need = "obligatoriskt i mallen" if path in kind.required else _need(entry)
-            yield f"| {_name(path, entry)} | {entry.help} | {need} |"
+            requirement = (
+                "obligatoriskt i mallen" if path in kind.required else _describe_requirement(entry)
+            )
+            yield f"| {_format_field_name(path, entry)} | {entry.help} | {requirement} |"
 
 
-def _need(entry: Entry) -> str:
+def _describe_requirement(entry: Entry) -> str:
     return "villkor" if isinstance(entry, (Flag, Group)) else _WORDS[entry.empty]
 
 
-def _name(path: str, entry: Entry) -> str:
+def _format_field_name(path: str, entry: Entry) -> str:
     if isinstance(entry, (Flag, Rows)):
         return f"`{path}`" + (" (lista)" if isinstance(entry, Rows) else "")
     return f"`{{{{{path}}}}}`"
 
 
-def machines() -> Iterator[tuple[str, StateMachine[Any, Any, Any]]]:
+def list_state_machines() -> Iterator[tuple[str, StateMachine[Any, Any, Any]]]:
     """Yield every state machine of the packages with the module that holds it."""
     for package in PACKAGES:
         name = f"{package.__package__}.domain"
@@ -75,30 +81,34 @@ def machines() -> Iterator[tuple[str, StateMachine[Any, Any, Any]]]:
                     yield name, value
 
 
-def written(app: Flask) -> dict[Path, str]:
+def generate_documents(app: Flask) -> dict[Path, str]:
     """Return the content of every generated document, by its path in the repository."""
-    found = {
+    documents = {
         Path("docs/reference/rules.md"): rules.render_markdown(),
-        Path("docs/reference/permissions.csv"): as_csv(app),
-        _GUIDE: _guide((ROOT / _GUIDE).read_text()),
+        Path("docs/reference/permissions.csv"): render_permission_matrix(app),
+        _GUIDE: _render_template_guide((ROOT / _GUIDE).read_text()),
         **{
             Path(f"docs/reference/{form.key}.schema.json"): f"{text}\n"
             for form in (APPLICATION, MEETING)
             if (text := json.dumps(exchange.build_schema(form), ensure_ascii=False, indent=2))
         },
     }
-    for module, machine in machines():
+    for module, machine in list_state_machines():
         path = Path(f"docs/reference/state/{machine.name}.md")
-        found[path] = _STATE.format(name=machine.name, module=module, diagram=machine.to_mermaid())
-    return found
+        documents[path] = _STATE.format(
+            name=machine.name, module=module, diagram=machine.to_mermaid()
+        )
+    return documents
 
 
-def differences(app: Flask, root: Path = ROOT) -> list[str]:
+def list_stale_documents(app: Flask, root: Path = ROOT) -> list[str]:
     """List the committed documents that differ from what the code generates."""
-    wanted = written(app)
-    kept = {path.relative_to(root) for path in (root / "docs/reference/state").glob("*.md")}
-    stale = [f"{path} is no longer written" for path in sorted(kept - wanted.keys())]
-    for path, text in wanted.items():
+    expected = generate_documents(app)
+    committed_paths = {
+        path.relative_to(root) for path in (root / "docs/reference/state").glob("*.md")
+    }
+    stale = [f"{path} is no longer written" for path in sorted(committed_paths - expected.keys())]
+    for path, text in expected.items():
         if not (root / path).exists() or (root / path).read_text() != text:
             stale.append(f"{path} is not what the code says")
     return stale
@@ -110,10 +120,10 @@ def main(arguments: list[str]) -> int:
         settings = Settings("sqlite://", "x" * 40, Path(folder))
         app = create_app(settings)
     if "--check" in arguments:
-        found = differences(app)
-        print("\n".join([*found, "Run make docs."] if found else ["docs/ is what the code says"]))
-        return bool(found)
-    for path, text in written(app).items():
+        stale = list_stale_documents(app)
+        print("\n".join([*stale, "Run make docs."] if stale else ["docs/ is what the code says"]))
+        return bool(stale)
+    for path, text in generate_documents(app).items():
         (ROOT / path).parent.mkdir(parents=True, exist_ok=True)
         (ROOT / path).write_text(text)
     return 0

@@ -34,13 +34,13 @@ _EXAMPLES = {"day": "2017-02-24", "path": "css/base.css", "string": "abcdefabcde
 _HOUSEKEEPING = {"HEAD", "OPTIONS"}
 
 
-def offered(app: Flask) -> dict[str, Any]:
+def describe_public_interface(app: Flask) -> dict[str, Any]:
     """Return the URLs, commands, variables and templates that outsiders may rely on."""
     return {
-        "addresses": dict(_addresses(app)),
-        "commands": dict(_commands(app.cli, "")),
+        "addresses": dict(_list_urls(app)),
+        "commands": dict(_list_commands(app.cli, "")),
         "make": dict(_TARGET.findall((ROOT / "Makefile").read_text("utf-8"))),
-        "variables": variables(),
+        "variables": list_environment_variables(),
         "templates": {
             name: {
                 "template": str(kind.template),
@@ -58,20 +58,20 @@ def offered(app: Flask) -> dict[str, Any]:
     }
 
 
-def _addresses(app: Flask) -> Iterator[tuple[str, dict[str, Any]]]:
+def _list_urls(app: Flask) -> Iterator[tuple[str, dict[str, Any]]]:
     """Yield each URL rule with its methods and example URLs."""
-    found: dict[str, tuple[set[str], list[str]]] = {}
+    details_by_path: dict[str, tuple[set[str], list[str]]] = {}
     for rule in app.url_map.iter_rules():
-        methods, _ = found.setdefault(rule.rule, (set(), _examples(rule)))
+        methods, _ = details_by_path.setdefault(rule.rule, (set(), _build_example_urls(rule)))
         methods |= (rule.methods or set()) - _HOUSEKEEPING
-    for path, (methods, examples) in sorted(found.items()):
+    for path, (methods, examples) in sorted(details_by_path.items()):
         yield path, {"methods": sorted(methods), "examples": examples}
 
 
-def _examples(rule: Rule) -> list[str]:
+def _build_example_urls(rule: Rule) -> list[str]:
     paths = [rule.rule]
-    for written in re.findall(r"<[^>]+>", rule.rule):
-        kind, _, name = written.strip("<>").rpartition(":")
+    for placeholder in re.findall(r"<[^>]+>", rule.rule):
+        kind, _, name = placeholder.strip("<>").rpartition(":")
         converter = rule._converters[name]  # noqa: SLF001 -- nothing else tells the choices
         if isinstance(converter, AnyConverter):
             values = sorted(converter.items)
@@ -79,15 +79,15 @@ def _examples(rule: Rule) -> list[str]:
             values = [converter.to_url(converter.min or 1)]
         else:
             values = [_EXAMPLES[kind.partition("(")[0] or "string"]]
-        paths = [path.replace(written, value) for path in paths for value in values]
+        paths = [path.replace(placeholder, value) for path in paths for value in values]
     return paths
 
 
-def _commands(group: click.Group, prefix: str) -> Iterator[tuple[str, dict[str, Any]]]:
+def _list_commands(group: click.Group, prefix: str) -> Iterator[tuple[str, dict[str, Any]]]:
     """Yield each command by its whole name, with the flags and the arguments that it takes."""
     for name, command in sorted(group.commands.items()):
         if isinstance(command, click.Group):
-            yield from _commands(command, f"{prefix}{name} ")
+            yield from _list_commands(command, f"{prefix}{name} ")
             continue
         options = [p for p in command.params if isinstance(p, click.Option)]
         yield (
@@ -99,7 +99,7 @@ def _commands(group: click.Group, prefix: str) -> Iterator[tuple[str, dict[str, 
         )
 
 
-def variables() -> list[str]:
+def list_environment_variables() -> list[str]:
     """Return the names of the variables that settings and the web server are read from."""
     environment = WatchedEnvironment()
     Settings.from_env(environment)
@@ -107,7 +107,7 @@ def variables() -> list[str]:
     return sorted(environment.asked | set(server))
 
 
-def templates() -> bytes:
+def zip_templates() -> bytes:
     """Zip the Word templates and their samples, as an office may have them."""
     archive = io.BytesIO()
     with zipfile.ZipFile(archive, "w", zipfile.ZIP_DEFLATED) as file:
@@ -117,21 +117,21 @@ def templates() -> bytes:
     return archive.getvalue()
 
 
-def write(number: int, folder: Path = RELEASES) -> None:
+def write_release_interface(number: int, folder: Path = RELEASES) -> None:
     """Write the current version's public interface and templates as release ``number``."""
     with tempfile.TemporaryDirectory() as scratch:
         app = create_app(Settings("sqlite://", "x" * 40, Path(scratch)))
-    text = json.dumps(offered(app), ensure_ascii=False, indent=1, sort_keys=True)
+    text = json.dumps(describe_public_interface(app), ensure_ascii=False, indent=1, sort_keys=True)
     folder.mkdir(parents=True, exist_ok=True)
     (folder / f"{number}.offered.json").write_text(text + "\n", "utf-8")
-    (folder / f"{number}.templates.zip").write_bytes(templates())
+    (folder / f"{number}.templates.zip").write_bytes(zip_templates())
 
 
-def read(path: Path) -> Mapping[str, Any]:
+def read_release_interface(path: Path) -> Mapping[str, Any]:
     """Read the public interface that was recorded for a release."""
-    found: dict[str, Any] = json.loads(path.read_text("utf-8"))
-    return found
+    interface: dict[str, Any] = json.loads(path.read_text("utf-8"))
+    return interface
 
 
 if __name__ == "__main__":
-    write(int(sys.argv[1]))
+    write_release_interface(int(sys.argv[1]))

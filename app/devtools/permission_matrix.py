@@ -15,14 +15,14 @@ _HOUSEKEEPING = {"HEAD", "OPTIONS"}
 _DEVELOPER = "style_guide."
 
 
-def actors() -> dict[str, Actor | None]:
+def build_actors_by_role() -> dict[str, Actor | None]:
     """Build an actor for every role, plus None for an anonymous visitor."""
-    found: dict[str, Actor | None] = {ANONYMOUS: None}
-    found |= {role.value: Actor(1, 1, role.value, frozenset({(role, 1)})) for role in Role}
-    return found
+    actors_by_role: dict[str, Actor | None] = {ANONYMOUS: None}
+    actors_by_role |= {role.value: Actor(1, 1, role.value, frozenset({(role, 1)})) for role in Role}
+    return actors_by_role
 
 
-def routes(app: Flask) -> Iterator[tuple[Rule, str, Permission]]:
+def list_routes(app: Flask) -> Iterator[tuple[Rule, str, Permission]]:
     """Yield every route with its methods and required permission, ordered by path."""
     for rule in sorted(app.url_map.iter_rules(), key=lambda r: (r.rule, r.endpoint)):
         if rule.endpoint == "static" or rule.endpoint.startswith(_DEVELOPER):
@@ -31,13 +31,13 @@ def routes(app: Flask) -> Iterator[tuple[Rule, str, Permission]]:
         yield rule, methods, getattr(app.view_functions[rule.endpoint], "permission", NOBODY)
 
 
-def as_csv(app: Flask) -> str:
+def render_permission_matrix(app: Flask) -> str:
     """Render as CSV which roles pass each route's permission, before object checks."""
     text = io.StringIO()
-    rows = csv.writer(text, lineterminator="\n")
-    people = actors()
-    rows.writerow(["route", "methods", "endpoint", "permission", *people])
-    for rule, methods, needed in routes(app):
-        allowed = ["yes" if needed.allows(actor) else "no" for actor in people.values()]
-        rows.writerow([rule.rule, methods, rule.endpoint, needed.name, *allowed])
+    writer = csv.writer(text, lineterminator="\n")
+    actors_by_role = build_actors_by_role()
+    writer.writerow(["route", "methods", "endpoint", "permission", *actors_by_role])
+    for rule, methods, required in list_routes(app):
+        allowed = ["yes" if required.allows(actor) else "no" for actor in actors_by_role.values()]
+        writer.writerow([rule.rule, methods, rule.endpoint, required.name, *allowed])
     return text.getvalue()

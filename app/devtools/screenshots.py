@@ -93,21 +93,23 @@ def main() -> None:
     """Regenerate every screenshot."""
     parser = argparse.ArgumentParser()
     parser.add_argument("target", nargs="?", choices=("readme", "handbook"), default="readme")
-    take = _take_handbook_pictures if parser.parse_args().target == "handbook" else _take
+    take = (
+        _take_handbook_pictures if parser.parse_args().target == "handbook" else _take_screenshots
+    )
     with (
         tempfile.TemporaryDirectory() as folder,
         clock.frozen_at(TODAY),
-        _serving(_demonstration(Path(folder))) as address,
+        _serve(_create_demo_app(Path(folder))) as address,
         _launch_chromium() as chromium,
     ):
         take(chromium, address)
 
 
-def _demonstration(folder: Path) -> Flask:
+def _create_demo_app(folder: Path) -> Flask:
     """Return the application with the demonstration in a database of its own."""
     os.environ.pop("KLUBBA_CLOCK", None)
-    app = bench.app_in(folder)
-    with bench.filling(app) as session:
+    app = bench.create_throwaway_app(folder)
+    with bench.seeding_session(app) as session:
         loading.load(session)
         heartbeat.record(
             session, heartbeat.HeartbeatSource.WORKER
@@ -116,7 +118,7 @@ def _demonstration(folder: Path) -> Flask:
 
 
 @contextmanager
-def _serving(app: Flask) -> Iterator[str]:
+def _serve(app: Flask) -> Iterator[str]:
     server = make_server("127.0.0.1", 0, app, threaded=True)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     try:
@@ -152,12 +154,12 @@ def _open_page(chromium: Browser, address: str, login: str, width: int, height: 
     return page
 
 
-def _take(chromium: Browser, address: str) -> None:
+def _take_screenshots(chromium: Browser, base_url: str) -> None:
     FOLDER.mkdir(parents=True, exist_ok=True)
-    for name, who, page_path in PICTURES:
-        page = _open_page(chromium, address, who, WIDTH, HEIGHT)
+    for name, login_key, page_path in PICTURES:
+        page = _open_page(chromium, base_url, login_key, WIDTH, HEIGHT)
         if name == "editor":
-            _write(page)
+            _decide_first_paragraphs(page)
         page.goto(page_path, wait_until="networkidle")
         page.screenshot(path=FOLDER / f"{name}.png")
         print(FOLDER / f"{name}.png")
@@ -180,7 +182,7 @@ def _take_handbook_pictures(chromium: Browser, address: str) -> None:
         print(file)
 
 
-def _write(page: Page) -> None:
+def _decide_first_paragraphs(page: Page) -> None:
     """Take the first §§ as they were proposed, so that the page shows what is done."""
     page.goto(f"/sammantraden/{TODAY.date()}/protokoll/skriv")
     for _ in range(2):

@@ -5,11 +5,11 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
-from app.devtools.seed_files import read
+from app.devtools.seed_files import read_seed
 
 Answers = dict[str, dict[str, Any]]
 
-VAGEN_VIDARE: Answers = read("vagen-vidare")
+VAGEN_VIDARE: Answers = read_seed("vagen-vidare")
 
 # The shares of a year's amount that go to each kind of cost; the last one takes what is left.
 _SHARES = (("staff", "Personal", 78), ("premises", "Lokaler", 12), ("other", "Övrigt", 0))
@@ -48,10 +48,10 @@ class SeedInitiative:
         return sum(amount for _, amount in self.kronor) * 100
 
 
-def answers_for(seed: SeedInitiative) -> Answers:
+def build_answers(seed: SeedInitiative) -> Answers:
     """Return complete answers of an application for the initiative; its budget adds up."""
-    found = deepcopy(VAGEN_VIDARE)
-    found["organisation"] |= {
+    answers = deepcopy(VAGEN_VIDARE)
+    answers["organisation"] |= {
         "name": seed.owner,
         "organisation_number": seed.organisation_number,
         "form": seed.form,
@@ -61,9 +61,9 @@ def answers_for(seed: SeedInitiative) -> Answers:
         "workplace": "Socialförvaltningen",
         "email": "kommunen@sokande.example",
     }
-    found["organisation"].pop("cfar", None)
-    found["contacts"] = {"people": _people(seed)}
-    found["initiative"] |= {
+    answers["organisation"].pop("cfar", None)
+    answers["contacts"] = {"people": _build_contacts(seed)}
+    answers["initiative"] |= {
         "name": seed.name,
         "kind": seed.kind,
         "direction": seed.direction,
@@ -72,15 +72,15 @@ def answers_for(seed: SeedInitiative) -> Answers:
         "ends_on": seed.ends_on.isoformat(),
         "summary": seed.summary,
     }
-    found["need"] = {"background": seed.need, "need": seed.need, "analysis": seed.need}
-    found["target_group"] = {
+    answers["need"] = {"background": seed.need, "need": seed.need, "analysis": seed.need}
+    answers["target_group"] = {
         "description": seed.target,
         "age_from": seed.ages[0],
         "age_to": seed.ages[1],
         "women": seed.women,
         "men": seed.men,
     }
-    found["activities"]["plan"] = [
+    answers["activities"]["plan"] = [
         {
             "activity": "Uppstart, genomförande och avslut",
             "starts_on": seed.starts_on.isoformat(),
@@ -88,16 +88,16 @@ def answers_for(seed: SeedInitiative) -> Answers:
             "responsible": "Projektledaren",
         }
     ]
-    found["parties"] |= {"owner": seed.owner, "parties": _parties(seed)}
-    found["staffing"] = {
+    answers["parties"] |= {"owner": seed.owner, "parties": _build_parties(seed)}
+    answers["staffing"] = {
         "posts": [{"post": "Projektledare", "percent": 100, "employer": seed.owner}],
         "text": "Projektledaren leder arbetet tillsammans med parternas handläggare.",
     }
-    found["budget"] = _budget(seed)
-    return found
+    answers["budget"] = _build_budget(seed)
+    return answers
 
 
-def _people(seed: SeedInitiative) -> list[dict[str, str]]:
+def _build_contacts(seed: SeedInitiative) -> list[dict[str, str]]:
     return [
         {
             "role": "contact",
@@ -115,27 +115,27 @@ def _people(seed: SeedInitiative) -> list[dict[str, str]]:
     ]
 
 
-def _parties(seed: SeedInitiative) -> list[dict[str, str]]:
+def _build_parties(seed: SeedInitiative) -> list[dict[str, str]]:
     others = [
         {"party_type": kind, "name": name, "contribution": "Anvisar deltagare, ingår i styrgrupp."}
         for kind, name in _PARTIES.items()
     ]
-    own = {
+    owner_party = {
         "party_type": "municipality" if seed.form == "municipality" else "other",
         "name": seed.owner,
         "contribution": "Driver insatsen och leder personalen.",
     }
-    return [own, *others]
+    return [owner_party, *others]
 
 
-def _budget(seed: SeedInitiative) -> dict[str, Any]:
+def _build_budget(seed: SeedInitiative) -> dict[str, Any]:
     years = {str(year): amount * 100 for year, amount in seed.kronor}
-    costs = [_cost(category, text, years, share) for category, text, share in _SHARES]
+    costs = [_build_cost_row(category, text, years, share) for category, text, share in _SHARES]
     rest = {year: ore - sum(c["amounts"][year] for c in costs[:-1]) for year, ore in years.items()}
     costs[-1]["amounts"] = rest
     return {"periods": list(years), "costs": costs, "financing": [], "applied": years}
 
 
-def _cost(category: str, text: str, years: dict[str, int], share: int) -> dict[str, Any]:
+def _build_cost_row(category: str, text: str, years: dict[str, int], share: int) -> dict[str, Any]:
     amounts = {year: ore // 100 * share // 100 * 100 for year, ore in years.items()}
     return {"category": category, "text": text, "financier": "association", "amounts": amounts}

@@ -14,26 +14,26 @@ from app.config import ROOT
 Row = TypeVar("Row")
 
 
-def read(name: str) -> dict[str, Any]:
+def read_seed(name: str) -> dict[str, Any]:
     """Read a TOML file from ``demonstration/``."""
     return tomllib.loads((ROOT / "demonstration" / f"{name}.toml").read_text(encoding="utf-8"))
 
 
-def row_of(kind: type[Row], table: dict[str, Any]) -> Row:
+def to_dataclass(kind: type[Row], table: dict[str, Any]) -> Row:
     """Convert a TOML table to a dataclass, coercing each value to its field's type."""
     types = get_type_hints(kind)
-    return kind(**{name: _typed(types[name], value) for name, value in table.items()})
+    return kind(**{name: _coerce(types[name], value) for name, value in table.items()})
 
 
-def _typed(kind: Any, value: Any) -> Any:
-    inner = get_args(kind)
+def _coerce(kind: Any, value: Any) -> Any:
+    type_args = get_args(kind)
     if isinstance(kind, UnionType):  # "X | None", and TOML has no None
-        return _typed(inner[0], value)
+        return _coerce(type_args[0], value)
     if get_origin(kind) is tuple:
-        kinds = [inner[0]] * len(value) if inner[-1] is ... else inner
-        return tuple(_typed(*pair) for pair in zip(kinds, value, strict=True))
+        kinds = [type_args[0]] * len(value) if type_args[-1] is ... else type_args
+        return tuple(_coerce(*pair) for pair in zip(kinds, value, strict=True))
     if isinstance(kind, EnumType):
         return kind(value)
     if isinstance(kind, type) and is_dataclass(kind) and isinstance(value, dict):
-        return row_of(kind, value)
+        return to_dataclass(kind, value)
     return value

@@ -7,7 +7,7 @@ real association; the sentences are our own and the people invented (``seed_peop
 from dataclasses import dataclass
 from datetime import date, time
 
-from app.devtools.seed_files import read, row_of
+from app.devtools.seed_files import read_seed, to_dataclass
 from app.meetings.agenda.domain import ItemKind
 
 HELD_ON = date(2016, 11, 18)
@@ -79,4 +79,6 @@ ATTENDANCE = (
     SeedAttendee("max", only_at=65),
 )
 
-PARAGRAPHS = tuple(row_of(SeedParagraph, one) for one in read("minutes")["paragraphs"])
+PARAGRAPHS = tuple(
+    to_dataclass(SeedParagraph, seed_table) for seed_table in read_seed("minutes")["paragraphs"]
+)

@@ -14,7 +14,7 @@ from app.meetings.minutes.queries import writing as writing_queries
 from app.meetings.minutes.services import attendance, changes, session, writing
 
 
-def plan(cast: Cast) -> Meeting:
+def plan_meeting(cast: Cast) -> Meeting:
     """Plan the meeting with its agenda, annexes and the number series that it continues."""
     series = series_of(cast.board.id, seed.HELD_ON.year)
     counters.continue_from(cast.session, counter_name(series), seed.CONTINUE_FROM)
@@ -79,25 +79,25 @@ def mark_summoned(cast: Cast, meeting: Meeting) -> None:
     )
 
 
-def hold(cast: Cast, meeting: Meeting) -> None:
+def hold_meeting(cast: Cast, meeting: Meeting) -> None:
     """Open the meeting, mark attendance, write every § and close."""
     session.open_meeting(**cast.on(meeting))
     mark_attendance(cast, meeting)
-    write(cast, meeting)
+    write_paragraphs(cast, meeting)
     session.close_meeting(**cast.on(meeting), closed_at=seed.ENDS_AT)
 
 
 def mark_attendance(cast: Cast, meeting: Meeting) -> None:
     """Mark the whole roster with its exceptions, and who attests."""
-    which, known = cast.on(meeting), cast.attendance(meeting)
+    meeting_args, attendance_ids = cast.on(meeting), cast.attendance(meeting)
     rows = queries.list_paragraphs(cast.session, meeting.id)
-    at = {number: row.id for number, row in enumerate(rows, seed.CONTINUE_FROM + 1)}
-    for guest in (one for one in seed.ATTENDANCE if one.key not in known):
+    paragraph_ids = {number: row.id for number, row in enumerate(rows, seed.CONTINUE_FROM + 1)}
+    for guest in (attendee for attendee in seed.ATTENDANCE if attendee.key not in attendance_ids):
         attendance.add_person(
-            **which,
+            **meeting_args,
             capacity=Capacity.PRESENTER if guest.only_at else Capacity.OFFICIAL,
             person_id=cast.people[guest.key].id,
-            from_paragraph_id=at[guest.only_at] if guest.only_at else None,
+            from_paragraph_id=paragraph_ids[guest.only_at] if guest.only_at else None,
         )
     ids = cast.attendance(meeting)
     marks = [
@@ -108,18 +108,18 @@ def mark_attendance(cast: Cast, meeting: Meeting) -> None:
         )
         for person in seed.ATTENDANCE
     ]
-    attendance.set_attendance(**which, marks=marks)
+    attendance.set_attendance(**meeting_args, marks=marks)
     for person in seed.ATTENDANCE:
         if person.arrives_before:
             changes.add_change(
-                **which,
+                **meeting_args,
                 attendance_id=ids[person.key],
                 kind=ChangeKind.ARRIVED,
-                from_paragraph_id=at[person.arrives_before],
+                from_paragraph_id=paragraph_ids[person.arrives_before],
                 at=person.clock,
             )
     session.set_duties(
-        **which,
+        **meeting_args,
         chair_id=ids["ingrid"],
         secretary_id=ids["helena"],
         attester_ids=[ids[person.key] for person in seed.ATTENDANCE if person.attests],
@@ -129,7 +129,7 @@ def mark_attendance(cast: Cast, meeting: Meeting) -> None:
     )
 
 
-def write(cast: Cast, meeting: Meeting) -> None:
+def write_paragraphs(cast: Cast, meeting: Meeting) -> None:
     """Write the seeded text of every §."""
     rows = queries.list_paragraphs(cast.session, meeting.id)
     for row, paragraph in zip(rows, seed.PARAGRAPHS, strict=True):

@@ -14,7 +14,7 @@ PASSWORD = "klubbslag-i-norr"  # noqa: S105 -- the demonstration logins' passwor
 APP_SECRET = "KLUBBADEMOAPPKLUBBADEMOAPPKLUB22"  # noqa: S105
 
 
-def code_now() -> str:
+def current_totp_code() -> str:
     """Return the code that the demonstration's authenticator app shows."""
     return strong.compute_totp_code(APP_SECRET, compute_totp_counter(clock.now()))
 

@@ -13,7 +13,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.association.register import services as register
-from app.devtools.seed_files import read, row_of
+from app.devtools.seed_files import read_seed, to_dataclass
 from app.devtools.seed_minutes import SeedAnnex
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.kernel.core.actor import Actor
@@ -46,10 +46,10 @@ class SeedItem:
     fixed: bool = False
 
 
-ITEMS = tuple(row_of(SeedItem, one) for one in read("summons")["items"])
+ITEMS = tuple(to_dataclass(SeedItem, seed_table) for seed_table in read_seed("summons")["items"])
 
 
-def plan(
+def plan_meeting(
     session: Session,
     *,
     actor: Actor | None,
@@ -73,23 +73,25 @@ def plan(
         details=DETAILS,
         convener_id=convener_id,
     )
-    which: dict[str, Any] = {"session": session, "actor": actor, "meeting": meeting}
-    for item in (one for one in ITEMS if not one.fixed):
+    meeting_args: dict[str, Any] = {"session": session, "actor": actor, "meeting": meeting}
+    for item in (seed_item for seed_item in ITEMS if not seed_item.fixed):
         case_id = cases.get(item.case)
         if item.case and case_id is None:
             case = register.open_case(
                 session, actor=actor, heading=item.case, counterpart=item.counterpart
             )
             case_id = case.id
-        agenda.add_item(**which, **_texts(item), case_id=case_id)
+        agenda.add_item(**meeting_args, **_get_item_fields(item), case_id=case_id)
     rows = {row.heading: row for row in item_queries.load_agenda(session, meeting.id)}
-    for item in (one for one in ITEMS if one.fixed and one.background):
+    for item in (seed_item for seed_item in ITEMS if seed_item.fixed and seed_item.background):
         row = rows[item.heading]
-        agenda.edit_item(**which, **_texts(item), item_id=row.id, version=row.version)
+        agenda.edit_item(
+            **meeting_args, **_get_item_fields(item), item_id=row.id, version=row.version
+        )
     for item in ITEMS:
         for paper in item.papers:
             annexes.add_annex(
-                **which,
+                **meeting_args,
                 item_id=rows[item.heading].id,
                 filename=paper.filename,
                 content=one_page_pdf(paper.title),
@@ -98,6 +100,6 @@ def plan(
     return meeting
 
 
-def _texts(item: SeedItem) -> dict[str, Any]:
+def _get_item_fields(item: SeedItem) -> dict[str, Any]:
     names = ("heading", "kind", "background", "presenter", "clauses")
     return {name: getattr(item, name) for name in names}

@@ -68,9 +68,9 @@ MARKS = (
 )
 
 
-def _rows(keys: str, *rows: tuple[object, ...], **same: str) -> tuple[dict[str, object], ...]:
+def _rows(keys: str, *rows: tuple[object, ...], **shared: str) -> tuple[dict[str, object], ...]:
     """Build a dictionary per row for a component, adding the values that all share."""
-    return tuple(dict(zip(keys.split(), row, strict=True), **same) for row in rows)
+    return tuple(dict(zip(keys.split(), row, strict=True), **shared) for row in rows)
 
 
 STEPS = _rows(
@@ -232,10 +232,10 @@ ERRORS: dict[str, dict[str, Any]] = {
 }
 
 
-def _kronor(*amounts: int) -> tuple[Cell, ...]:
+def _build_kronor_cells(*amounts: int) -> tuple[Cell, ...]:
     return tuple(
-        Cell(money.format_kronor(100 * one, unit=False), 100 * one, Unit.ORE, "#listor")
-        for one in amounts
+        Cell(money.format_kronor(100 * kronor, unit=False), 100 * kronor, Unit.ORE, "#listor")
+        for kronor in amounts
     )
 
 
@@ -245,9 +245,9 @@ _RESULT = Table(
     ("Kronor", "2024", "2023"),
     (
         Row("running", "Verksamheten", weight=RowWeight.HEADING),
-        Row("income", "Intäkter", _kronor(5_400_000, 5_250_000), note="1"),
-        Row("costs", "Kostnader", _kronor(-5_823_486, -4_980_200), note="2"),
-        Row("result", "Årets resultat", _kronor(-423_486, 269_800), RowWeight.SUM),
+        Row("income", "Intäkter", _build_kronor_cells(5_400_000, 5_250_000), note="1"),
+        Row("costs", "Kostnader", _build_kronor_cells(-5_823_486, -4_980_200), note="2"),
+        Row("result", "Årets resultat", _build_kronor_cells(-423_486, 269_800), RowWeight.SUM),
     ),
     remark="Beloppen är avrundade till hela kronor.",
 )
@@ -256,9 +256,17 @@ _COSTS = Table(
     "Kostnad per insats",
     ("Insats", "Utfall", "Budget", "Mål"),
     (
-        Row("a", "Vägen vidare", (*_kronor(580_000, 600_000), Cell("Uppnått", mark="done"))),
-        Row("b", "Ung kraft", (*_kronor(310_000, 250_000), Cell("Inte uppnått", mark="rejected"))),
-        Row("sum", "Summa", _kronor(890_000, 850_000), RowWeight.SUM),
+        Row(
+            "a",
+            "Vägen vidare",
+            (*_build_kronor_cells(580_000, 600_000), Cell("Uppnått", mark="done")),
+        ),
+        Row(
+            "b",
+            "Ung kraft",
+            (*_build_kronor_cells(310_000, 250_000), Cell("Inte uppnått", mark="rejected")),
+        ),
+        Row("sum", "Summa", _build_kronor_cells(890_000, 850_000), RowWeight.SUM),
     ),
 )
 CHAPTER = Chapter(

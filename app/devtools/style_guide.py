@@ -93,9 +93,9 @@ def index() -> str:
     return render_template(
         "devtools/stilguide.html",
         examples=style_examples,
-        filled=_filled(),
-        wrong=_wrong(),
-        listed=_form([("body", "styrelsen")], prefix="lista-"),
+        filled=_build_filled_form(),
+        wrong=_build_invalid_form(),
+        listed=_build_form([("body", "styrelsen")], prefix="lista-"),
         pages=_PAGES,
     )
 
@@ -120,7 +120,7 @@ def whole_page(page: str) -> str:
     return render_template(
         f"devtools/{_PAGES[page]}.html",
         examples=style_examples,
-        form=_filled(),
+        form=_build_filled_form(),
         strong=ReauthForm(formdata=None, prefix="stark-", meta={"csrf": False}),
         actor=SimpleNamespace(name="Karin Öberg"),
         conflict=style_examples.CONFLICT,
@@ -136,16 +136,16 @@ def error_page(code: str) -> str:
     return render_template(f"errors/{code}.html", **style_examples.ERRORS[code])
 
 
-def _filled() -> ExampleForm:
-    return _form(style_examples.FILLED, prefix="")
+def _build_filled_form() -> ExampleForm:
+    return _build_form(style_examples.FILLED, prefix="")
 
 
-def _wrong() -> ExampleForm:
-    form = _form(style_examples.WRONG, prefix="fel-")
+def _build_invalid_form() -> ExampleForm:
+    form = _build_form(style_examples.WRONG, prefix="fel-")
     form.validate()
     return form
 
 
-def _form(values: list[tuple[str, str]], *, prefix: str) -> ExampleForm:
-    data: MultiDict[str, Any] = MultiDict((prefix + name, value) for name, value in values)
-    return ExampleForm(formdata=data, prefix=prefix, meta={"csrf": False})
+def _build_form(values: list[tuple[str, str]], *, prefix: str) -> ExampleForm:
+    form_data: MultiDict[str, Any] = MultiDict((prefix + name, value) for name, value in values)
+    return ExampleForm(formdata=form_data, prefix=prefix, meta={"csrf": False})

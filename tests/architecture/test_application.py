@@ -36,7 +36,7 @@ def test_a_form_that_is_filled_from_what_is_stored_carries_a_version(app: Flask)
 
 
 def machines() -> list[StateMachine]:
-    return [machine for _, machine in docs.machines()]
+    return [machine for _, machine in docs.list_state_machines()]
 
 
 def reason_codes(machine: StateMachine) -> set[str]:

@@ -47,20 +47,20 @@ def ids_in_name(name: str) -> list[str]:
 
 
 def test_the_generated_documents_are_what_the_code_says(shared_app):
-    assert docs.differences(shared_app) == [], "run make docs"
+    assert docs.list_stale_documents(shared_app) == [], "run make docs"
 
 
 def test_a_stale_or_superfluous_document_is_found(shared_app, tmp_path):
-    for path, text in docs.written(shared_app).items():
+    for path, text in docs.generate_documents(shared_app).items():
         (tmp_path / path).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / path).write_text(text)
-    assert docs.differences(shared_app, tmp_path) == []
+    assert docs.list_stale_documents(shared_app, tmp_path) == []
 
     (tmp_path / "docs/reference/rules.md").write_text("| K7 | senast fredag |")
     (tmp_path / "docs/reference/permissions.csv").unlink()
     (tmp_path / "docs/reference/state/old.md").write_text("")
 
-    assert docs.differences(shared_app, tmp_path) == [
+    assert docs.list_stale_documents(shared_app, tmp_path) == [
         "docs/reference/state/old.md is no longer written",
         "docs/reference/rules.md is not what the code says",
         "docs/reference/permissions.csv is not what the code says",
@@ -72,7 +72,7 @@ def test_every_variable_is_told_of_in_the_manual():
         re.findall(r"\w+", (shape.ROOT / "docs/operations/configuration.md").read_text("utf-8"))
     )
 
-    assert [name for name in offered.variables() if name not in told] == []
+    assert [name for name in offered.list_environment_variables() if name not in told] == []
 
 
 @pytest.mark.parametrize("rule", rules.RULES, ids=lambda rule: rule.id)

@@ -42,7 +42,7 @@ def play(session: Session, *, opened: bool) -> None:
     """Load the meeting of 24 February 2017, summoned or opened."""
     cast = load_association(session)
     player = Player(cast)
-    meeting = seed_summons.plan(session, actor=cast.director, body_id=cast.board.id)
+    meeting = seed_summons.plan_meeting(session, actor=cast.director, body_id=cast.board.id)
     player.summon(meeting)
     if opened:
         with kernel_clock.frozen_at(kernel_clock.now()):

@@ -26,7 +26,7 @@ NOTES = "Anteckningar efter beslutet"
 def planned(session):
     """Load the meeting with its agenda, not yet summoned."""
     cast = load_association(session)
-    seed_summons.plan(session, actor=cast.director, body_id=cast.board.id)
+    seed_summons.plan_meeting(session, actor=cast.director, body_id=cast.board.id)
 
 
 def in_session(session):
@@ -42,7 +42,7 @@ def frozen(session):
 def play(session, state):
     cast = load_association(session)
     player = Player(cast)
-    meeting = seed_summons.plan(session, actor=cast.director, body_id=cast.board.id)
+    meeting = seed_summons.plan_meeting(session, actor=cast.director, body_id=cast.board.id)
     player.summon(meeting)
     with kernel_clock.frozen_at(kernel_clock.now()):
         player.open(meeting)

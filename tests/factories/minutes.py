@@ -73,7 +73,7 @@ def seed_minutes_opened(session: Session) -> SeedMeeting:
 def seed_minutes_summoned(session: Session) -> SeedMeeting:
     """Play the meeting up to the sent summons."""
     cast = load_association(session)
-    meeting = seed_minutes_play.plan(cast)
+    meeting = seed_minutes_play.plan_meeting(cast)
     seed_minutes_play.mark_summoned(cast, meeting)
     seed_minutes_play.add_late_items(cast, meeting)
     session.commit()
@@ -84,7 +84,7 @@ def seed_minutes_summoned(session: Session) -> SeedMeeting:
 def seed_minutes_closed(session: Session) -> SeedMeeting:
     """Play the whole meeting, written and closed."""
     made = seed_minutes_summoned(session)
-    seed_minutes_play.hold(made.cast, made.meeting)
+    seed_minutes_play.hold_meeting(made.cast, made.meeting)
     session.commit()
     return made
 

@@ -29,7 +29,7 @@ from sqlalchemy import (
 from sqlalchemy.exc import DatabaseError
 
 from app.config import ROOT
-from app.devtools.migrations import Rename, Undecidable, give_values, risks
+from app.devtools.migrations import Rename, Undecidable, add_backfill_steps, list_risks
 from app.kernel.database.db import make_engine
 from app.kernel.ops import backup_database
 from app.kernel.ops.schema import alembic_config
@@ -255,7 +255,7 @@ def test_a_new_column_that_no_value_suits_is_refused(column: Column[Any]):
     script = ops.MigrationScript("002", ops.UpgradeOps([added]), ops.DowngradeOps())
 
     with pytest.raises(Undecidable, match=f"letter.{column.name}"):
-        give_values(script, models)
+        add_backfill_steps(script, models)
 
 
 def test_what_is_lost_and_what_may_stop_an_upgrade_is_told():
@@ -276,7 +276,9 @@ def test_what_is_lost_and_what_may_stop_an_upgrade_is_told():
         ops.DropTableOp("envelope"),
     ]
 
-    assert list(risks(ops.MigrationScript("002", ops.UpgradeOps(steps), ops.DowngradeOps()))) == [
+    assert list(
+        list_risks(ops.MigrationScript("002", ops.UpgradeOps(steps), ops.DowngradeOps()))
+    ) == [
         "letter.heading goes, with what stands in it.",
         '  If it only has a new name, begin anew with renamed="letter.heading:NEW_NAME".',
         "letter (name) must differ: rows that are alike stop the upgrade.",

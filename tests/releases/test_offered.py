@@ -107,8 +107,8 @@ def program(tmp_path_factory):
 def release(request, program):
     """What one release offered, or what the next one will, so that it can be made at any time."""
     if request.param in RELEASES:
-        return offered.read(request.param)
-    return json.loads(json.dumps(offered.offered(program)))
+        return offered.read_release_interface(request.param)
+    return json.loads(json.dumps(offered.describe_public_interface(program)))
 
 
 def test_every_released_address_still_leads_somewhere(release, program):

@@ -54,15 +54,15 @@ class BenchRow:
 
 def median_ms(work: Callable[[], object], rounds: int, timer: Callable[[], float]) -> float:
     """Run the work several times and return the median duration in milliseconds."""
-    taken = []
+    durations = []
     for _ in range(rounds):
         start = timer()
         work()
-        taken.append(timer() - start)
-    return statistics.median(taken) * 1000
+        durations.append(timer() - start)
+    return statistics.median(durations) * 1000
 
 
-def app_in(folder: Path) -> Flask:
+def create_throwaway_app(folder: Path) -> Flask:
     """Create an application with its database and files in a temporary folder."""
     folder.mkdir(exist_ok=True)
     settings = Settings(
@@ -76,15 +76,18 @@ def app_in(folder: Path) -> Flask:
 
 
 @contextmanager
-def filling(app: Flask) -> Iterator[Session]:
+def seeding_session(app: Flask) -> Iterator[Session]:
     """Create the tables and yield a session that commits at the end of the block."""
     schema.load_metadata(PACKAGES).create_all(app.extensions["engine"])
     with app.app_context(), db.new_transaction() as session:
         yield session
 
 
-def large_meeting(
-    session: Session, items: int, clauses: Sequence[str], annexes: Iterable[tuple[int, str, bytes]]
+def create_large_meeting(
+    session: Session,
+    item_count: int,
+    clauses: Sequence[str],
+    annexes: Iterable[tuple[int, str, bytes]],
 ) -> Actor:
     """Create an association with one large meeting, and return its director.
 
@@ -106,19 +109,19 @@ def large_meeting(
             background="Bakgrunden till ärendet beskrivs i några meningar. " * 6,
             clauses=clauses,
         )
-        for number in range(1, items + 1)
+        for number in range(1, item_count + 1)
     ]
     for item, filename, content in annexes:
         add_annex(**cast.on(meeting), item_id=agenda[item].id, filename=filename, content=content)
     return cast.director
 
 
-def signed_in(app: Flask) -> FlaskClient:
+def log_in_as_director(app: Flask) -> FlaskClient:
     """Return a test client logged in as the director through the login page."""
     client = app.test_client()
     [token] = _TOKEN.findall(client.get("/logga-in").text)[:1]
-    login = {"email": seed_people.OFFICE[0].email, "password": seed_people.PASSWORD}
-    answer = client.post("/logga-in", data={"csrf_token": token, **login})
-    if answer.status_code != 303:
-        raise RuntimeError(f"login answered {answer.status_code}")
+    credentials = {"email": seed_people.OFFICE[0].email, "password": seed_people.PASSWORD}
+    response = client.post("/logga-in", data={"csrf_token": token, **credentials})
+    if response.status_code != 303:
+        raise RuntimeError(f"login answered {response.status_code}")
     return client

@@ -43,36 +43,38 @@ class PageCost:
 
 def create_association(folder: Path, year_count: int) -> Flask:
     """Fill an association with years of meetings, cases, initiatives, budgets and books."""
-    app, last = bench.app_in(folder), clock.today().year - 1
+    app, last = bench.create_throwaway_app(folder), clock.today().year - 1
     annexes = [
         (item, f"underlag-{item}-{n}.txt", b"%d" % n) for item, n in product(range(20), range(3))
     ]
-    with bench.filling(app) as session:
-        director = bench.large_meeting(session, 20, ["godkänna förslaget"] * 5, annexes)
-        figures.fill(session, director, range(last + 1 - year_count, last + 1))
-    with bench.filling(app) as session:
-        years.fill(session, years=year_count, until=clock.today())
+    with bench.seeding_session(app) as session:
+        director = bench.create_large_meeting(session, 20, ["godkänna förslaget"] * 5, annexes)
+        figures.seed_years(session, director, range(last + 1 - year_count, last + 1))
+    with bench.seeding_session(app) as session:
+        years.seed_years(session, years=year_count, until=clock.today())
     with app.app_context():
         search.backfill()
     return app
 
 
 def crawl(
-    app: Flask, client: FlaskClient, rounds: int = 3, of_a_kind: int = 3
+    app: Flask, client: FlaskClient, rounds: int = 3, max_per_endpoint: int = 3
 ) -> Iterator[PageCost]:
     """Measure every URL without arguments, and a few linked URLs of each endpoint."""
     rules = app.url_map.iter_rules()
-    queue = deque(str(r) for r in rules if "GET" in (r.methods or ()) and not r.arguments)
-    seen, visits = set(queue), Counter[str]()
+    queue = deque(
+        str(rule) for rule in rules if "GET" in (rule.methods or ()) and not rule.arguments
+    )
+    seen_paths, visits = set(queue), Counter[str]()
     while queue:
         path = queue.popleft()
         cost, response = measure_page(app, client, path, rounds)
         yield cost
         for link in _list_links(path, response):
             endpoint = _find_endpoint(app, link)
-            if endpoint and link not in seen and visits[endpoint] < of_a_kind:
+            if endpoint and link not in seen_paths and visits[endpoint] < max_per_endpoint:
                 visits[endpoint] += 1
-                seen.add(link)
+                seen_paths.add(link)
                 queue.append(link)
 
 
@@ -117,11 +119,16 @@ def _list_links(path: str, response: TestResponse) -> Iterator[str]:
             yield link.path
 
 
-def list_growing(young: list[PageCost], old: list[PageCost]) -> dict[str, tuple[int, int]]:
+def list_growing(
+    one_year_costs: list[PageCost], twenty_year_costs: list[PageCost]
+) -> dict[str, tuple[int, int]]:
     """Map each endpoint whose statement count grows with the data to (before, after)."""
     before, after = (
-        {cost.endpoint: cost.statements for cost in sorted(costs, key=lambda c: c.statements)}
-        for costs in (young, old)
+        {
+            cost.endpoint: cost.statements
+            for cost in sorted(costs, key=lambda page_cost: page_cost.statements)
+        }
+        for costs in (one_year_costs, twenty_year_costs)
     )
     return {name: (before[name], n) for name, n in after.items() if n > before.get(name, n)}
 
@@ -134,34 +141,44 @@ def _measure_units(app: Flask, client: FlaskClient, path: str) -> float:
     )
 
 
-def _rank(app: Flask, client: FlaskClient, costs: list[PageCost]) -> dict[PageCost, float]:
+def _rank_slowest_pages(
+    app: Flask, client: FlaskClient, costs: list[PageCost]
+) -> dict[PageCost, float]:
     """Return the slowest page of the slowest kinds, and Översikt, with their units."""
-    pages = sorted((c for c in costs if c.is_page and c.status == 200), key=lambda c: c.ms)
-    kinds = sorted({cost.endpoint: cost for cost in pages}.values(), key=lambda c: -c.ms)
+    pages = sorted(
+        (page_cost for page_cost in costs if page_cost.is_page and page_cost.status == 200),
+        key=lambda page_cost: page_cost.ms,
+    )
+    kinds = sorted(
+        {cost.endpoint: cost for cost in pages}.values(), key=lambda page_cost: -page_cost.ms
+    )
     chosen = [*kinds[:_REMEASURED], *(cost for cost in pages if cost.path == "/oversikt")]
     units = {cost: _measure_units(app, client, cost.path) for cost in chosen}
     return dict(sorted(units.items(), key=lambda pair: -pair[1]))
 
 
-def measure(folder: Path) -> list[str]:
+def measure_all_pages(folder: Path) -> list[str]:
     """Crawl every page after one and twenty years of data; return the report's lines."""
     runs = []
     for count in (1, YEARS):
         app = create_association(folder / f"crawl-{count}", count)
         app.config["PROPAGATE_EXCEPTIONS"] = False
-        client = bench.signed_in(app)
+        client = bench.log_in_as_director(app)
         runs.append((app, client, list(crawl(app, client))))
     (young_app, young_client, young), (_, _, old) = runs
-    units = _rank(app, client, old)
+    units = _rank_slowest_pages(app, client, old)
     listed = [cost for n, cost in enumerate(units) if n < _LISTED or cost.path == "/oversikt"]
-    earlier = {cost.endpoint: cost.path for cost in sorted(young, key=lambda c: c.ms)}
+    young_paths = {cost.endpoint: cost.path for cost in sorted(young, key=lambda c: c.ms)}
     growing = ", ".join(f"`{n}` ({a} to {b})" for n, (a, b) in list_growing(young, old).items())
     failing = sorted({f"`{cost.endpoint}`" for cost in old if cost.status >= 500})
-    over = sum(value > SLOWEST_BUDGET for value in units.values())
+    over_budget_count = sum(value > SLOWEST_BUDGET for value in units.values())
     kinds = {cost.endpoint for cost in old if cost.is_page and cost.status == 200}
     lines = [
         f"{len(kinds)} kinds of pages.",
-        f"{over} take more than {SLOWEST_BUDGET} units. Översikt may take {OVERVIEW_BUDGET}.",
+        (
+            f"{over_budget_count} take more than {SLOWEST_BUDGET} units. Översikt may take "
+            f"{OVERVIEW_BUDGET}."
+        ),
         f"Statements grow with the data in: {growing or 'none'}.",
         f"Errors: {', '.join(failing) or 'none'}.",
         "",
@@ -169,7 +186,7 @@ def measure(folder: Path) -> list[str]:
         "|---|---:|---:|---:|",
     ]
     for cost in listed:
-        path = earlier.get(cost.endpoint)
+        path = young_paths.get(cost.endpoint)
         before = f"{_measure_units(young_app, young_client, path):.1f}" if path else "–"
         lines.append(f"| `{cost.path}` | {before} | {units[cost]:.1f} | {cost.statements} |")
     return lines

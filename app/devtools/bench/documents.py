@@ -21,61 +21,75 @@ from app.documents.word import Properties, compiler, ooxml, render, renderer
 from app.documents.word.vocabulary import ValuePath
 
 _ROUNDS = 15
-_ABOUT = Properties("Mätning", "", "", "Klubba", datetime(2026, 1, 1, tzinfo=UTC))
+_PROPERTIES = Properties("Mätning", "", "", "Klubba", datetime(2026, 1, 1, tzinfo=UTC))
 
 
 def measure() -> list[BenchRow]:
     """Benchmark rendering minutes of 20 and 100 §§, and a summons with 60 annexes."""
     return [
-        _measured("protokoll, 20 §§", PROTOKOLL, _minutes(20)),
-        _measured("protokoll, 100 §§", PROTOKOLL, _minutes(100)),
-        _measured("kallelse, 25 ärenden, 60 bilagor", KALLELSE, _summons(25, 60)),
+        _measure_document("protokoll, 20 §§", PROTOKOLL, _build_minutes_data(20)),
+        _measure_document("protokoll, 100 §§", PROTOKOLL, _build_minutes_data(100)),
+        _measure_document(
+            "kallelse, 25 ärenden, 60 bilagor", KALLELSE, _build_summons_data(25, 60)
+        ),
     ]
 
 
-def minutes_of_twenty() -> bytes:
+def render_sample_minutes() -> bytes:
     """Return minutes of 20 §§ as a Word file."""
-    return _own(PROTOKOLL, (TEMPLATES / PROTOKOLL.template).read_bytes(), _minutes(20))
+    return _render_with_klubba(
+        PROTOKOLL, (TEMPLATES / PROTOKOLL.template).read_bytes(), _build_minutes_data(20)
+    )
 
 
-def _minutes(number: int) -> dict[str, Any]:
-    data: dict[str, Any] = load_sample(PROTOKOLL)
-    own = data["paragrafer"]
-    return {**data, "paragrafer": [own[n % len(own)] for n in range(number)]}
+def _build_minutes_data(paragraph_count: int) -> dict[str, Any]:
+    sample: dict[str, Any] = load_sample(PROTOKOLL)
+    sample_paragraphs = sample["paragrafer"]
+    return {
+        **sample,
+        "paragrafer": [
+            sample_paragraphs[n % len(sample_paragraphs)] for n in range(paragraph_count)
+        ],
+    }
 
 
-def _summons(number: int, annexes: int) -> dict[str, Any]:
-    data: dict[str, Any] = load_sample(KALLELSE)
-    own = data["arenden"]
-    bundles: list[list[dict[str, str]]] = [[] for _ in range(number)]
-    for n in range(annexes):
+def _build_summons_data(item_count: int, annex_count: int) -> dict[str, Any]:
+    sample: dict[str, Any] = load_sample(KALLELSE)
+    sample_items = sample["arenden"]
+    annexes_by_item: list[list[dict[str, str]]] = [[] for _ in range(item_count)]
+    for n in range(annex_count):
         text = f"Bilaga {n + 1}, Underlag"
-        bundles[n % number].append({"nr": str(n + 1), "titel": "Underlag", "text": text})
-    items = [{**own[n % len(own)], "bilagor": bundles[n]} for n in range(number)]
-    return {**data, "arenden": items}
+        annexes_by_item[n % item_count].append(
+            {"nr": str(n + 1), "titel": "Underlag", "text": text}
+        )
+    items = [
+        {**sample_items[n % len(sample_items)], "bilagor": annexes_by_item[n]}
+        for n in range(item_count)
+    ]
+    return {**sample, "arenden": items}
 
 
-def _measured(name: str, kind: DocumentKind, data: dict[str, Any]) -> BenchRow:
+def _measure_document(name: str, kind: DocumentKind, data: dict[str, Any]) -> BenchRow:
     template = (TEMPLATES / kind.template).read_bytes()
-    content = _own(kind, template, data)
-    floor = _median(_floor(content))
-    own = _median(lambda: _own(kind, template, data))
-    other = for_docxtpl(kind, template)
-    dicts = as_dicts(data)
-    docxtpl = _median(lambda: with_docxtpl(other, dicts))
-    return BenchRow(name, floor, own, DOCUMENT_BUDGET, f"docxtpl {docxtpl:.1f} ms")
+    content = _render_with_klubba(kind, template, data)
+    floor_ms = _measure_warm_median(_build_floor_work(content))
+    klubba_ms = _measure_warm_median(lambda: _render_with_klubba(kind, template, data))
+    jinja_template = convert_template_to_docxtpl(kind, template)
+    dicts = wrap_list_strings(data)
+    docxtpl_ms = _measure_warm_median(lambda: render_with_docxtpl(jinja_template, dicts))
+    return BenchRow(name, floor_ms, klubba_ms, DOCUMENT_BUDGET, f"docxtpl {docxtpl_ms:.1f} ms")
 
 
-def _own(kind: DocumentKind, template: bytes, data: dict[str, Any]) -> bytes:
-    return render(template, data, properties=_ABOUT, vocabulary=kind.vocabulary).content
+def _render_with_klubba(kind: DocumentKind, template: bytes, data: dict[str, Any]) -> bytes:
+    return render(template, data, properties=_PROPERTIES, vocabulary=kind.vocabulary).content
 
 
-def _median(work: Callable[[], object]) -> float:
+def _measure_warm_median(work: Callable[[], object]) -> float:
     work()
     return median_ms(work, _ROUNDS, time.process_time)
 
 
-def _floor(content: bytes) -> Callable[[], object]:
+def _build_floor_work(content: bytes) -> Callable[[], object]:
     """Return the baseline work: serialise each XML part of the file and zip them."""
     with zipfile.ZipFile(BytesIO(content)) as archive:
         parts = {name: etree.fromstring(archive.read(name)) for name in archive.namelist()}
@@ -90,7 +104,7 @@ def _floor(content: bytes) -> Callable[[], object]:
     return work
 
 
-def with_docxtpl(template: bytes, data: Mapping[str, Any]) -> bytes:
+def render_with_docxtpl(template: bytes, data: Mapping[str, Any]) -> bytes:
     """Fill a template in the way docxtpl is meant to be used."""
     from docxtpl import DocxTemplate  # noqa: PLC0415  only developers have it installed
 
@@ -101,59 +115,62 @@ def with_docxtpl(template: bytes, data: Mapping[str, Any]) -> bytes:
     return stream.getvalue()
 
 
-def as_dicts(value: Any) -> Any:
+def wrap_list_strings(value: Any) -> Any:
     """Wrap plain strings in lists as {"text": ...}, as Klubba's engine reads them."""
     if isinstance(value, dict):
-        return {key: as_dicts(inner) for key, inner in value.items()}
+        return {key: wrap_list_strings(inner) for key, inner in value.items()}
     if isinstance(value, list):
-        return [{"text": one} if isinstance(one, str) else as_dicts(one) for one in value]
+        return [
+            {"text": element} if isinstance(element, str) else wrap_list_strings(element)
+            for element in value
+        ]
     return value
 
 
-def for_docxtpl(kind: DocumentKind, template: bytes) -> bytes:
+def convert_template_to_docxtpl(kind: DocumentKind, template: bytes) -> bytes:
     """Convert a Klubba template to docxtpl's Jinja syntax."""
     parts = ooxml.open_parts(template)
     _, xml = renderer.preprocess_stories(parts, kind.vocabulary.shape)
     lists = kind.vocabulary.shape.lists
-    changed = {name: _in_jinja(text, lists).encode() for name, text in xml.items()}
-    return ooxml.build_docx(ooxml.Parts({**parts.blobs, **changed}, parts.types), _ABOUT)
+    changed = {name: _convert_to_jinja(text, lists).encode() for name, text in xml.items()}
+    return ooxml.build_docx(ooxml.Parts({**parts.blobs, **changed}, parts.types), _PROPERTIES)
 
 
-def _in_jinja(xml: str, lists: frozenset[str]) -> str:
-    ends: list[str] = []
+def _convert_to_jinja(xml: str, lists: frozenset[str]) -> str:
+    closing_tags: list[str] = []
 
     def tag(match: re.Match[str]) -> str:
         if match[2]:
             return match[2].split(":")[1] if ":" in match[2] else "1"
         word, *rest = match[1].split(" ")
         if word == "close":
-            return ends.pop()
+            return closing_tags.pop()
         if word == "field":
-            return f"{{{{ {_expression(rest[0], lists)} }}}}"
-        start, end = _opening(rest[0], rest[1:], lists)
-        ends.append(end)
+            return f"{{{{ {_format_jinja_expression(rest[0], lists)} }}}}"
+        start, end = _build_jinja_block_tags(rest[0], rest[1:], lists)
+        closing_tags.append(end)
         return start
 
     return compiler.INSTRUCTION.sub(tag, xml)
 
 
-def _opening(kind: str, paths: list[str], lists: frozenset[str]) -> tuple[str, str]:
-    named = [_expression(path, lists) for path in paths]
+def _build_jinja_block_tags(kind: str, paths: list[str], lists: frozenset[str]) -> tuple[str, str]:
+    expressions = [_format_jinja_expression(path, lists) for path in paths]
     if kind in ("each", "rows"):
-        return f"{{% for {_variable(paths[0])} in {named[0]} %}}", "{% endfor %}"
+        return f"{{% for {_format_loop_variable(paths[0])} in {expressions[0]} %}}", "{% endfor %}"
     if kind in ("when", "any", "unless"):
-        condition = " or ".join(named)
+        condition = " or ".join(expressions)
         negated = f"not ({condition})" if kind == "unless" else condition
         return f"{{% if {negated} %}}", "{% endif %}"
     return "", ""
 
 
-def _expression(path: str, lists: frozenset[str]) -> str:
+def _format_jinja_expression(path: str, lists: frozenset[str]) -> str:
     place = ValuePath.parse(path, lists)
-    return ".".join([_variable(place.anchor) if place.anchor else "d", *place.keys])
+    return ".".join([_format_loop_variable(place.anchor) if place.anchor else "d", *place.keys])
 
 
-def _variable(path: str) -> str:
+def _format_loop_variable(path: str) -> str:
     return "i_" + path.replace(".", "_")
 
 

@@ -40,36 +40,44 @@ _GRANT, _OTHER, _RESULT = 500_000, 10_000, 1_000  # kronor
 _FEES = INITIATIVES * _GRANT + len(_OTHER_COSTS) * _OTHER + _RESULT
 
 
-def fill(session: Session, actor: Actor, years: range, initiatives: int = INITIATIVES) -> None:
+def seed_years(
+    session: Session, actor: Actor, years: range, initiatives: int = INITIATIVES
+) -> None:
     """Seed past years with paid initiatives, an adopted budget and bookkeeping."""
     for year in years:
-        found = [_paid(session, actor, year, number) for number in range(initiatives)]
-        for initiative in found[_LATE if year == years[-1] else 0 :]:
+        year_initiatives = [
+            _create_paid_initiative(session, actor, year, number) for number in range(initiatives)
+        ]
+        for initiative in year_initiatives[_LATE if year == years[-1] else 0 :]:
             reports.mark_past_reports_imported(session, initiative)
-        adopt_budget(session, actor, year, found)
-        _books(session, actor, year, found)
+        adopt_budget(session, actor, year, year_initiatives)
+        _import_books(session, actor, year, year_initiatives)
 
 
-def _paid(session: Session, actor: Actor, year: int, number: int) -> Initiative:
-    name, last = f"{_NAMES[number]} {year}", date(year, 12, 31)
+def _create_paid_initiative(session: Session, actor: Actor, year: int, number: int) -> Initiative:
+    name, year_end = f"{_NAMES[number]} {year}", date(year, 12, 31)
     grant = EarlierGrant(
         name,
         "Skellefteå kommun",
         {year: _GRANT * 100},
         date(year, 1, 1),
-        last,
+        year_end,
         decided_on=date(year - 1, 11, 25),
         paragraph=40 + number,
     )
     case = register.open_case(session, actor=actor, heading=name)
-    found = initiatives.import_initiative(session, actor=actor, grant=grant, case_id=case.id)
-    amounts = {line.key: line.granted for line in payments.get_account(session, found).lines}
-    entry = adjusting.Adjustment(actor, found, payments.get_account_version(session, found), "")
-    adjusting.record_earlier_payment(session, entry, amounts=amounts, day=last)
-    return found
+    initiative = initiatives.import_initiative(session, actor=actor, grant=grant, case_id=case.id)
+    amounts = {line.key: line.granted for line in payments.get_account(session, initiative).lines}
+    entry = adjusting.Adjustment(
+        actor, initiative, payments.get_account_version(session, initiative), ""
+    )
+    adjusting.record_earlier_payment(session, entry, amounts=amounts, day=year_end)
+    return initiative
 
 
-def adopt_budget(session: Session, actor: Actor, year: int, found: list[Initiative]) -> None:
+def adopt_budget(
+    session: Session, actor: Actor, year: int, funded_initiatives: list[Initiative]
+) -> None:
     """Create and adopt a year's budget that funds the given initiatives."""
 
     def version() -> int:
@@ -77,7 +85,10 @@ def adopt_budget(session: Session, actor: Actor, year: int, found: list[Initiati
         return row.version_id if row else 0
 
     row = services.create_draft(session, actor=actor, year=year)
-    amounts = {BudgetItem.of(build_initiative_activity(one)): (_GRANT * 100, 0, 0) for one in found}
+    amounts = {
+        BudgetItem.of(build_initiative_activity(initiative)): (_GRANT * 100, 0, 0)
+        for initiative in funded_initiatives
+    }
     amounts[BudgetItem("state")] = (_FEES * 100, 0, 0)
     services.save_draft(session, actor=actor, row=row, version=version(), amounts=amounts)
     day = date(year - 1, 11, 25)
@@ -86,7 +97,7 @@ def adopt_budget(session: Session, actor: Actor, year: int, found: list[Initiati
     )
 
 
-def _records(index: int, year: int) -> Iterator[str]:
+def _list_sie_records(index: int, year: int) -> Iterator[str]:
     yield f"#RAR {index} {year}0101 {year}1231"
     opening = (year - 2000) * _RESULT
     yield f"#IB {index} 1930 {opening}\n#IB {index} 2067 {-opening}"
@@ -95,13 +106,18 @@ def _records(index: int, year: int) -> Iterator[str]:
     yield from (f"#RES {index} {account} {_OTHER}" for account in _OTHER_COSTS)
 
 
-def _books(session: Session, actor: Actor, year: int, found: list[Initiative]) -> None:
+def _import_books(
+    session: Session, actor: Actor, year: int, funded_initiatives: list[Initiative]
+) -> None:
     lines = [
         '#FLAGGA 0\n#SIETYP 3\n#DIM 6 Projekt\n#KONTO 3980 "Driftbidrag från staten"',
         '#KONTO 4010 "Individinriktade insatser"',
-        *(f'#OBJEKT 6 {one.id} "{one.name}"' for one in found),
-        *(f"#PSALDO 0 {year}12 4010 {{6 {one.id}}} {_GRANT}" for one in found),
-        *_records(0, year),
-        *_records(-1, year - 1),
+        *(f'#OBJEKT 6 {initiative.id} "{initiative.name}"' for initiative in funded_initiatives),
+        *(
+            f"#PSALDO 0 {year}12 4010 {{6 {initiative.id}}} {_GRANT}"
+            for initiative in funded_initiatives
+        ),
+        *_list_sie_records(0, year),
+        *_list_sie_records(-1, year - 1),
     ]
-    bookkeeping.read_in(session, actor, date(year, 12, 31), "\n".join(lines).encode())
+    bookkeeping.import_sie_file(session, actor, date(year, 12, 31), "\n".join(lines).encode())

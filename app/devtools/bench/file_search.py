@@ -40,7 +40,7 @@ _SEARCHES = (
 
 
 def measure(folder: Path) -> Iterator[BenchRow]:
-    installations = [_build(folder, years) for years in (_YEARS // 10, _YEARS)]
+    installations = [_build_installation(folder, years) for years in (_YEARS // 10, _YEARS)]
     for name, query in _SEARCHES:
         tenth, whole = pages.measure_page(name, f"/sok?q={query}", *installations)
         growth = whole.own_ms / tenth.own_ms
@@ -53,29 +53,27 @@ def measure(folder: Path) -> Iterator[BenchRow]:
         )
 
 
-def _build(folder: Path, years: int) -> tuple[Flask, FlaskClient]:
+def _build_installation(folder: Path, years: int) -> tuple[Flask, FlaskClient]:
     app, client = pages.build_after_years(folder / f"file-search-{years}", years)
-    with bench.filling(app) as session:
+    with bench.seeding_session(app) as session:
         session.connection().exec_driver_sql("PRAGMA cache_size = -300000")  # only for the filling
         _add_files(session, years * _FILES_A_YEAR)
     return app, client
 
 
 def _add_files(session: Session, count: int) -> None:
-    chance = random.Random(1)
+    rng = random.Random(1)
     stems = _STEMS.split()
     words = [*stems, *map("".join, product(stems, stems, ("", "en", "er", "erna")))]
     weights = [1 / rank for rank in range(1, len(words) + 1)]
-    texts = (
-        " ".join(chance.choices(words, weights, k=_WORDS_A_PAGE)) for _ in range(_DISTINCT_PAGES)
-    )
+    texts = (" ".join(rng.choices(words, weights, k=_WORDS_A_PAGE)) for _ in range(_DISTINCT_PAGES))
     pool = [prepare_text([("sidan 1", text)]) for text in texts]
     session.execute(insert(Document).values(id=_FIRST_ID, kind="handling", title="Underlag"))
     for number in range(1, count + 1):
         file_id = _FIRST_ID + number
         _add_file(session, file_id, record_id=number * 4)
         indexed = IndexedText()
-        for page in chance.sample(pool, _PAGES_A_FILE):
+        for page in rng.sample(pool, _PAGES_A_FILE):
             indexed.passages += page.passages
             indexed.words |= page.words
         add_text(session, file_id, indexed)

@@ -29,8 +29,8 @@ def measure(folder: Path, rows: int = ROWS) -> BenchRow:
 
 
 def _measure_import(folder: Path, rows: int) -> float:
-    app, file = bench.app_in(folder / f"import-{rows}"), folder / f"{rows}.csv"
-    with bench.filling(app) as session:
+    app, file = bench.create_throwaway_app(folder / f"import-{rows}"), folder / f"{rows}.csv"
+    with bench.seeding_session(app) as session:
         load_association(session)
     lines = (
         f"{2005 + n // 1000}/{n % 1000 + 1};Fråga om lokal {n};"
@@ -42,10 +42,10 @@ def _measure_import(folder: Path, rows: int) -> float:
     start = time.process_time()
     with app.app_context():  # or the command would use the installation that runs the benchmark
         run = app.test_cli_runner().invoke(args=["import", "register", str(file)])
-    taken = time.process_time() - start
+    seconds = time.process_time() - start
     if run.exit_code:
         raise RuntimeError(f"the import failed: {run.output[-500:]}") from run.exception
-    return taken * 1000
+    return seconds * 1000
 
 
 def _insert_plainly(file: Path) -> None:

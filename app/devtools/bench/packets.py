@@ -24,7 +24,13 @@ from reportlab.pdfgen.canvas import Canvas
 from sqlalchemy import select
 
 from app.config import ROOT
-from app.devtools.bench import DOCUMENT_BUDGET, BenchRow, app_in, filling, large_meeting
+from app.devtools.bench import (
+    DOCUMENT_BUDGET,
+    BenchRow,
+    create_large_meeting,
+    create_throwaway_app,
+    seeding_session,
+)
 from app.documents.files import services as files
 from app.documents.files.domain import PDF
 from app.kernel.database import db
@@ -42,38 +48,40 @@ _MB = 1024  # kB
 
 def measure(folder: Path) -> BenchRow:
     """Benchmark building a meeting packet: the first time, again, and with plain pypdf."""
-    with filling(app_in(folder)) as session:
-        annexes = ((number % ITEMS, *_annex(number)) for number in range(ANNEXES))
-        large_meeting(session, ITEMS, ["godkänna förslaget"], annexes)
-    first = _in_own_process("first", folder)
-    own = _in_own_process("again", folder)
-    floor = _in_own_process("floor", folder)
-    peak = max(first["peak"], own["peak"])
+    with seeding_session(create_throwaway_app(folder)) as session:
+        annexes = ((number % ITEMS, *_build_annex(number)) for number in range(ANNEXES))
+        create_large_meeting(session, ITEMS, ["godkänna förslaget"], annexes)
+    first_run = _measure_in_subprocess("first", folder)
+    repeat_run = _measure_in_subprocess("again", folder)
+    floor_run = _measure_in_subprocess("floor", folder)
+    peak = max(first_run["peak"], repeat_run["peak"])
     note = (
-        f"{own['pages']} pages, {own['size'] / 1e6:.1f} MB; peak memory {peak / _MB:.0f} MB "
-        f"above the idle worker's {first['idle'] / _MB:.0f} MB "
-        f"(pypdf's writer {floor['peak'] / _MB:.0f} MB); the first time {first['clock_s']:.1f} s "
+        f"{repeat_run['pages']} pages, {repeat_run['size'] / 1e6:.1f} MB; peak memory "
+        f"{peak / _MB:.0f} MB "
+        f"above the idle worker's {first_run['idle'] / _MB:.0f} MB "
+        f"(pypdf's writer {floor_run['peak'] / _MB:.0f} MB); the first time "
+        f"{first_run['clock_s']:.1f} s "
         f"on the clock with {IN_WORD + 1} Word files made by LibreOffice "
-        f"(peak {first['program'] / _MB:.0f} MB, a process of its own)"
+        f"(peak {first_run['program'] / _MB:.0f} MB, a process of its own)"
     )
-    what = f"packet PDF: {ITEMS} items, {ANNEXES} annexes"
-    return BenchRow(what, floor["cpu_ms"], own["cpu_ms"], DOCUMENT_BUDGET, note)
+    label = f"packet PDF: {ITEMS} items, {ANNEXES} annexes"
+    return BenchRow(label, floor_run["cpu_ms"], repeat_run["cpu_ms"], DOCUMENT_BUDGET, note)
 
 
-def _in_own_process(way: str, folder: Path) -> dict[str, float]:
-    command = [sys.executable, "-m", __name__, way, str(folder)]
+def _measure_in_subprocess(mode: str, folder: Path) -> dict[str, float]:
+    command = [sys.executable, "-m", __name__, mode, str(folder)]
     run = subprocess.run(command, check=True, capture_output=True, text=True, cwd=ROOT)
-    found: dict[str, float] = json.loads(run.stdout.splitlines()[-1])
-    return found
+    measurements: dict[str, float] = json.loads(run.stdout.splitlines()[-1])
+    return measurements
 
 
-def _annex(number: int) -> tuple[str, bytes]:
+def _build_annex(number: int) -> tuple[str, bytes]:
     if number < IN_WORD:
-        return f"Tjänsteskrivelse {number}.docx", _word(number)
-    return f"Underlag {number}.pdf", _scanned(number)
+        return f"Tjänsteskrivelse {number}.docx", _build_word_file(number)
+    return f"Underlag {number}.pdf", _build_scanned_pdf(number)
 
 
-def _word(number: int) -> bytes:
+def _build_word_file(number: int) -> bytes:
     document = docx.Document()
     for paragraph in range(40):
         document.add_paragraph(f"Stycke {paragraph} i skrivelse {number}. " * 8)
@@ -82,7 +90,7 @@ def _word(number: int) -> bytes:
     return stream.getvalue()
 
 
-def _scanned(number: int) -> bytes:
+def _build_scanned_pdf(number: int) -> bytes:
     """Return a PDF of some hundred kB, as papers from a scanner are."""
     stream = BytesIO()
     canvas = Canvas(stream, invariant=1)
@@ -96,29 +104,29 @@ def _scanned(number: int) -> bytes:
     return stream.getvalue()
 
 
-def _make() -> None:
+def _build_packet() -> None:
     with db.new_transaction() as session:
         meeting = session.scalars(select(Meeting)).one()
         packets.request_packet(session, actor=None, meeting=meeting)
     build_next_packet()
 
 
-def _append() -> None:
+def _merge_with_pypdf() -> None:
     """Put the same papers into one file as pypdf does it."""
     writer = pypdf.PdfWriter()
     with db.new_session(read_only=True) as session:
         meeting = session.scalars(select(Meeting)).one()
         copies = {row.source_sha256: row.pdf_sha256 for row in session.scalars(select(PdfCopy))}
         for paper in agenda.list_annexes(session, meeting.id):
-            as_it_is = paper.media_type == PDF
-            kept = (
-                files.read_content(paper) if as_it_is else get_storage().get(copies[paper.sha256])
+            is_pdf = paper.media_type == PDF
+            pdf_content = (
+                files.read_content(paper) if is_pdf else get_storage().get(copies[paper.sha256])
             )
-            writer.append(BytesIO(kept))
+            writer.append(BytesIO(pdf_content))
     writer.write(BytesIO())
 
 
-def _peak() -> int:
+def _read_peak_memory() -> int:
     """Return this process's peak memory in kB.
 
     ``resource`` starts from the parent's peak, since the two share memory when the child starts;
@@ -131,38 +139,38 @@ def _peak() -> int:
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
 
 
-def _timed(work: Callable[[], object]) -> tuple[float, float]:
+def _time_work(work: Callable[[], object]) -> tuple[float, float]:
     cpu, clock = time.process_time(), time.monotonic()
     work()
     return (time.process_time() - cpu) * 1000, time.monotonic() - clock
 
 
-def main(way: str, folder: Path) -> None:
+def main(mode: str, folder: Path) -> None:
     """Measure one mode ("first", "again" or "floor") here and print the result as JSON."""
-    app = app_in(folder)
+    app = create_throwaway_app(folder)
     with app.app_context():
-        idle = _peak()
-        work: Callable[[], object] = _append if way == "floor" else _make
-        times = [_timed(work) for _ in range(1 if way == "first" else _ROUNDS)]
-        peak = _peak() - idle
-        made = _newest()
-    taken = {
+        idle = _read_peak_memory()
+        work: Callable[[], object] = _merge_with_pypdf if mode == "floor" else _build_packet
+        times = [_time_work(work) for _ in range(1 if mode == "first" else _ROUNDS)]
+        peak = _read_peak_memory() - idle
+        packet_stats = _get_newest_packet_stats()
+    measurements = {
         "cpu_ms": statistics.median(cpu for cpu, _ in times),
         "clock_s": times[0][1],
         "idle": idle,
         "peak": peak,
         "program": resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss,
-        **made,
+        **packet_stats,
     }
-    print(json.dumps(taken))
+    print(json.dumps(measurements))
 
 
-def _newest() -> dict[str, int]:
+def _get_newest_packet_stats() -> dict[str, int]:
     with db.new_session(read_only=True) as session:
-        made = session.scalars(select(Packet).order_by(Packet.id.desc()).limit(1)).one()
-        if made.file_version is None:
-            raise RuntimeError(made.failed_because)
-        return {"pages": made.pages, "size": made.file_version.size}
+        packet = session.scalars(select(Packet).order_by(Packet.id.desc()).limit(1)).one()
+        if packet.file_version is None:
+            raise RuntimeError(packet.failed_because)
+        return {"pages": packet.pages, "size": packet.file_version.size}
 
 
 if __name__ == "__main__":

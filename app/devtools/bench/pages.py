@@ -89,21 +89,23 @@ class Page:
 
 def measure(folder: Path) -> Iterator[BenchRow]:
     """Measure the pages of a large meeting, and each list after one year and after twenty."""
-    large = _association(folder / "workspace")
-    for page in (page for one in (WORKSPACE, PAPERS) for page in measure_page(*one, large)):
+    large = _build_installation(folder / "workspace")
+    for page in (
+        page for page_spec in (WORKSPACE, PAPERS) for page in measure_page(*page_spec, large)
+    ):
         note = f"{page.note}; budget {STATEMENT_BUDGET} statements"
         yield BenchRow(page.what, page.floor_ms, page.own_ms, PAGE_BUDGET, note)
     yield from measure_writing(folder)
-    both = [build_after_years(folder / str(count), count) for count in (1, YEARS)]
-    for what, path in (*LISTS, *SEARCHES):
-        yield _list(YEARS, *measure_page(what, path, *both))
+    installations = [build_after_years(folder / str(count), count) for count in (1, YEARS)]
+    for label, path in (*LISTS, *SEARCHES):
+        yield _build_growth_row(YEARS, *measure_page(label, path, *installations))
 
 
 def measure_writing(folder: Path) -> Iterator[BenchRow]:
     """Measure a long agenda, then open its meeting and measure the minutes."""
-    app, client = _association(folder / "writing", AGENDA_ITEMS)
+    app, client = _build_installation(folder / "writing", AGENDA_ITEMS)
     [agenda] = measure_page(*AGENDA, (app, client))
-    with bench.filling(app) as writing:
+    with bench.seeding_session(app) as writing:
         meeting = get_meeting_on(writing, bench.LARGE_MEETING)
         meeting.state = MeetingState.IN_SESSION
         begin_minutes(writing, meeting, None)
@@ -115,58 +117,65 @@ def measure_writing(folder: Path) -> Iterator[BenchRow]:
 def measure_years(folder: Path) -> Iterator[BenchRow]:
     """Measure the pages of last year, after one year of figures and after ten."""
     last = clock.today().year - 1
-    both = []
+    installations = []
     for count in (1, figures.YEARS):
-        app = bench.app_in(folder / f"figures-{count}")
-        with bench.filling(app) as writing:
+        app = bench.create_throwaway_app(folder / f"figures-{count}")
+        with bench.seeding_session(app) as writing:
             director = load_association(writing).director
-            figures.fill(writing, director, range(last + 1 - count, last + 1))
-        both.append((app, bench.signed_in(app)))
-    for what, path in figures.PAGES:
-        yield _list(figures.YEARS, *measure_page(what, path.format(year=last), *both))
+            figures.seed_years(writing, director, range(last + 1 - count, last + 1))
+        installations.append((app, bench.log_in_as_director(app)))
+    for label, path in figures.PAGES:
+        yield _build_growth_row(
+            figures.YEARS, *measure_page(label, path.format(year=last), *installations)
+        )
 
 
-def _list(count: int, young: Page, old: Page) -> BenchRow:
+def _build_growth_row(year_count: int, young: Page, old: Page) -> BenchRow:
     growth = old.own_ms / young.own_ms
     if old.what in dict(SEARCHES):  # its budget is one of time, since it counts all that it finds
         note = f"{old.note}; {growth:.2f} of its time after one year; budget {SEARCH_BUDGET} ms"
         budget = round(SEARCH_BUDGET / old.floor_ms, 1)
-        return BenchRow(f"{old.what}, {count} years", old.floor_ms, old.own_ms, budget, note)
-    many = "" if young.statements == old.statements else f", {young.statements} statements then"
-    note = f"{old.note}; {growth:.2f} of its time after one year (budget {GROWTH_BUDGET}){many}"
-    return BenchRow(f"{old.what}, {count} years", old.floor_ms, old.own_ms, LIST_BUDGET, note)
+        return BenchRow(f"{old.what}, {year_count} years", old.floor_ms, old.own_ms, budget, note)
+    statement_note = (
+        "" if young.statements == old.statements else f", {young.statements} statements then"
+    )
+    note = (
+        f"{old.note}; {growth:.2f} of its time after one year (budget "
+        f"{GROWTH_BUDGET}){statement_note}"
+    )
+    return BenchRow(f"{old.what}, {year_count} years", old.floor_ms, old.own_ms, LIST_BUDGET, note)
 
 
-def _association(folder: Path, items: int = ITEMS) -> tuple[Flask, FlaskClient]:
-    app = bench.app_in(folder)
+def _build_installation(folder: Path, items: int = ITEMS) -> tuple[Flask, FlaskClient]:
+    app = bench.create_throwaway_app(folder)
     clauses = [f"besluta punkt {clause} i ärendet" for clause in range(CLAUSES)]
     annexes = [
         (item, f"underlag-{item + 1}-{annex}.txt", f"Underlag {item + 1}:{annex}\n".encode())
         for item, annex in product(range(items), range(ANNEXES))
     ]
-    with bench.filling(app) as writing:
-        bench.large_meeting(writing, items, clauses, annexes)
-    return app, bench.signed_in(app)
+    with bench.seeding_session(app) as writing:
+        bench.create_large_meeting(writing, items, clauses, annexes)
+    return app, bench.log_in_as_director(app)
 
 
 def build_after_years(folder: Path, count: int) -> tuple[Flask, FlaskClient]:
-    app, client = _association(folder)
-    with bench.filling(app) as writing:
-        years.fill(writing, years=count, until=clock.today())
+    app, client = _build_installation(folder)
+    with bench.seeding_session(app) as writing:
+        years.seed_years(writing, years=count, until=clock.today())
     with app.app_context():
         search.backfill()
     return app, client
 
 
-def measure_page(what: str, path: str, *installations: tuple[Flask, FlaskClient]) -> list[Page]:
+def measure_page(label: str, path: str, *installations: tuple[Flask, FlaskClient]) -> list[Page]:
     """Measure one page in each installation, taking turns so that a busy moment meets them all."""
-    asked = [_asked(app, client, path) for app, client in installations]
-    calls = [call for one in asked for call in (one.floor, one.own)]
-    times = iter(_medians(calls))
-    return [Page(what, next(times), next(times), *one[2:]) for one in asked]
+    prepared_pages = [_prepare_page(app, client, path) for app, client in installations]
+    calls = [call for prepared in prepared_pages for call in (prepared.floor, prepared.own)]
+    times = iter(_measure_medians(calls))
+    return [Page(label, next(times), next(times), *prepared[2:]) for prepared in prepared_pages]
 
 
-class _Asked(NamedTuple):
+class _PreparedPage(NamedTuple):
     """One page of one installation, and its floor, ready to be measured."""
 
     floor: Call
@@ -175,34 +184,36 @@ class _Asked(NamedTuple):
     size: int
 
 
-def _asked(app: Flask, client: FlaskClient, path: str) -> _Asked:
+def _prepare_page(app: Flask, client: FlaskClient, path: str) -> _PreparedPage:
     engine: Engine = app.extensions["engine"]
     client.get(path)
-    with _recorded(engine) as seen:
-        answer = client.get(path)
-    if answer.status_code != 200:
-        raise RuntimeError(f"{path} answered {answer.status_code}")
-    floor = _bare(app, client, list(seen), answer.data)
-    return _Asked(partial(floor.get, "/"), partial(client.get, path), len(seen), len(answer.data))
+    with _record_statements(engine) as statements:
+        response = client.get(path)
+    if response.status_code != 200:
+        raise RuntimeError(f"{path} answered {response.status_code}")
+    floor = _build_floor_client(app, client, list(statements), response.data)
+    return _PreparedPage(
+        partial(floor.get, "/"), partial(client.get, path), len(statements), len(response.data)
+    )
 
 
 @contextmanager
-def _recorded(engine: Engine) -> Iterator[list[tuple[str, Any]]]:
+def _record_statements(engine: Engine) -> Iterator[list[tuple[str, Any]]]:
     """Collect every statement with its parameters that runs inside the block."""
-    seen: list[tuple[str, Any]] = []
+    statements: list[tuple[str, Any]] = []
 
     def note(_c: Any, _cursor: Any, statement: str, parameters: Any, *_: Any) -> None:
         if not statement.startswith("BEGIN"):
-            seen.append((statement, parameters))
+            statements.append((statement, parameters))
 
     event.listen(engine, "before_cursor_execute", note)
     try:
-        yield seen
+        yield statements
     finally:
         event.remove(engine, "before_cursor_execute", note)
 
 
-def _bare(
+def _build_floor_client(
     app: Flask, client: FlaskClient, statements: list[tuple[str, Any]], body: bytes
 ) -> FlaskClient:
     """Return a client of the floor: one view, the same cookie, the same SQL, the same bytes."""
@@ -228,19 +239,19 @@ def _bare(
 
 
 # Processor time, not the clock on the wall: other programs must not change the ratios.
-def _medians(calls: list[Call]) -> list[float]:
+def _measure_medians(calls: list[Call]) -> list[float]:
     """Return the median milliseconds of each call.
 
     They take turns, a few at a time, each warm from itself rather than cold from the others.
     """
     times: list[list[float]] = [[] for _ in calls]
     for _ in range(TURNS):
-        for taken, call in zip(times, calls, strict=True):
-            taken.extend([_ms(call) for _ in range(WARM + ROUNDS)][WARM:])
-    return [statistics.median(taken) for taken in times]
+        for durations, call in zip(times, calls, strict=True):
+            durations.extend([_measure_cpu_ms(call) for _ in range(WARM + ROUNDS)][WARM:])
+    return [statistics.median(durations) for durations in times]
 
 
-def _ms(call: Call) -> float:
+def _measure_cpu_ms(call: Call) -> float:
     start = time.process_time()
     call()
     return (time.process_time() - start) * 1000

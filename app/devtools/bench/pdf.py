@@ -28,49 +28,53 @@ _NOW = datetime(2026, 1, 1, tzinfo=UTC)
 
 def measure() -> list[BenchRow]:
     """Benchmark converting minutes to an archival PDF, sealing it and verifying the seal."""
-    word = documents.minutes_of_twenty()
-    made = to_archival_pdf(word)
+    word = documents.render_sample_minutes()
+    archival_pdf = to_archival_pdf(word)
     with tempfile.TemporaryDirectory() as folder:
-        own = keys.ensure_self_issued_key(Path(folder), "Mätförbundet", _NOW, timedelta())
-    key = own
-    sealed = pades.seal(made, key=key, moment=_NOW)
-    return [_making(word, made), _sealing(made, sealed, key), _checking(sealed, key)]
+        issued_key = keys.ensure_self_issued_key(Path(folder), "Mätförbundet", _NOW, timedelta())
+    key = issued_key
+    sealed = pades.seal(archival_pdf, key=key, moment=_NOW)
+    return [
+        _measure_conversion(word, archival_pdf),
+        _measure_sealing(archival_pdf, sealed, key),
+        _measure_verification(sealed, key),
+    ]
 
 
-def _making(word: bytes, made: bytes) -> BenchRow:
+def _measure_conversion(word: bytes, archival_pdf: bytes) -> BenchRow:
     plain = to_pdf(word, suffix=".docx", options=archival.EXPORT_OPTIONS)
-    fixing = _median(lambda: archival.postprocess(plain, word))
+    postprocess_ms = _median(lambda: archival.postprocess(plain, word))
     return BenchRow(
         "protokoll, 20 §§ → PDF/A-2b and PDF/UA-1",
         _median(lambda: to_pdf(word, suffix=".docx")),
         _median(lambda: to_archival_pdf(word)),
         DOCUMENT_BUDGET,
-        f"of which metadata {fixing:.0f} ms; {len(made) / 1000:.0f} kB",
+        f"of which metadata {postprocess_ms:.0f} ms; {len(archival_pdf) / 1000:.0f} kB",
     )
 
 
-def _sealing(made: bytes, sealed: bytes, key: keys.SealKey) -> BenchRow:
+def _measure_sealing(archival_pdf: bytes, sealed: bytes, key: keys.SealKey) -> BenchRow:
     signer = PdfSigner(PdfSignatureMetadata(field_name="Sig"), pades.build_signer(key))
     return BenchRow(
         "protokoll, 20 §§: sealing",
-        _median(lambda: signer.sign_pdf(IncrementalPdfFileWriter(BytesIO(made)))),
-        _median(lambda: pades.seal(made, key=key, moment=_NOW)),
+        _median(lambda: signer.sign_pdf(IncrementalPdfFileWriter(BytesIO(archival_pdf)))),
+        _median(lambda: pades.seal(archival_pdf, key=key, moment=_NOW)),
         DOCUMENT_BUDGET,
-        f"{(len(sealed) - len(made)) / 1000:.1f} kB more",
+        f"{(len(sealed) - len(archival_pdf)) / 1000:.1f} kB more",
     )
 
 
-def _checking(sealed: bytes, key: keys.SealKey) -> BenchRow:
+def _measure_verification(sealed: bytes, key: keys.SealKey) -> BenchRow:
     roots = [pades.to_asn1(other) for other in key.others]
 
-    def bare() -> None:
-        found = PdfFileReader(BytesIO(sealed)).embedded_signatures[0]
+    def validate_with_pyhanko() -> None:
+        signature = PdfFileReader(BytesIO(sealed)).embedded_signatures[0]
         context = ValidationContext(trust_roots=roots, allow_fetching=False, moment=_NOW)
-        validate_pdf_signature(found, context)
+        validate_pdf_signature(signature, context)
 
     return BenchRow(
         "protokoll, 20 §§: checking the seal",
-        _median(bare),
+        _median(validate_with_pyhanko),
         _median(lambda: pades.verify(sealed, roots=key.others)),
         DOCUMENT_BUDGET,
         f"{len(sealed) / 1000:.0f} kB",

@@ -41,11 +41,11 @@ def main() -> None:
             packets.measure(Path(folder) / "packet"),
             *pdf.measure(),
         ]
-        every_page = crawl.measure(Path(folder))
-    note(rows, every_page)
+        every_page = crawl.measure_all_pages(Path(folder))
+    write_report(rows, every_page)
 
 
-def note(rows: Sequence[BenchRow], every_page: Sequence[str] = ()) -> None:
+def write_report(rows: Sequence[BenchRow], every_page: Sequence[str] = ()) -> None:
     """Print the table, and replace the previous one in docs/development/benchmarks.md."""
     head = [
         MEASURED,

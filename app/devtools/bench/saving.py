@@ -27,21 +27,21 @@ ITEMS, CLAUSES, ANNEXES = 20, 5, 60
 TURNS, ROUNDS = 6, 5
 
 
-def fill(app: Flask) -> None:
+def seed_open_meeting(app: Flask) -> None:
     """Seed an association whose large meeting is in session."""
     clauses = [f"besluta punkt {clause} i ärendet" for clause in range(CLAUSES)]
     annexes = [(n % ITEMS, f"underlag-{n}.txt", f"Underlag {n}".encode()) for n in range(ANNEXES)]
-    with bench.filling(app) as session:
-        bench.large_meeting(session, ITEMS, clauses, annexes)
+    with bench.seeding_session(app) as session:
+        bench.create_large_meeting(session, ITEMS, clauses, annexes)
         meeting = get_meeting_on(session, bench.LARGE_MEETING)
         meeting.state = MeetingState.IN_SESSION
         begin_minutes(session, meeting, None)
 
 
 def measure(folder: Path) -> Iterator[BenchRow]:
-    app = bench.app_in(folder)
-    fill(app)
-    client = bench.signed_in(app)
+    app = bench.create_throwaway_app(folder)
+    seed_open_meeting(app)
+    client = bench.log_in_as_director(app)
     for name, field in (("background", "background"), ("an att-sats", "clauses-0")):
         save = make_autosave(client, field)
         calls = (partial(client.get, "/sammantraden"), save)

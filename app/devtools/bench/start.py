@@ -35,10 +35,10 @@ PAGES = (
 
 
 def measure(folder: Path) -> Iterator[BenchRow]:
-    app = bench.app_in(folder)
+    app = bench.create_throwaway_app(folder)
     schema.migrate(app.extensions["engine"])
-    saving.fill(app)
-    session = bench.signed_in(app).get_cookie("klubba")
+    saving.seed_open_meeting(app)
+    session = bench.log_in_as_director(app).get_cookie("klubba")
     cookie = f"klubba={session.value if session else ''}"
     env = {
         "PATH": os.environ["PATH"],
@@ -50,17 +50,17 @@ def measure(folder: Path) -> Iterator[BenchRow]:
     version_ms, help_ms = (_time_command(env, option) for option in ("--version", "--help"))
     yield BenchRow("klubba --help", version_ms, help_ms, HELP_BUDGET, "floor: --version")
     load_ms = _time_command(env, "routes", rounds=3)
-    with _run(env):
+    with _start_server(env):
         pass  # the first start after a change compiles the templates
-    with _run(env) as (pid, port):
+    with _start_server(env) as (pid, port):
         start_ms = sum(map(_read_total_ms, _list_processes(pid)))
         note = "floor: loading the application once"
         yield BenchRow("klubba run, until it answers", load_ms, start_ms, RUN_BUDGET, note)
         [_, web_pid] = _list_processes(_list_children(pid)[0])
         for name, path in PAGES:
             first, *later = (_time_view(web_pid, port, path, cookie) for _ in range(2 * ROUNDS))
-            what, note = f"first view in a new process: {name}", "floor: a later view"
-            yield BenchRow(what, statistics.median(later), first, FIRST_VIEW_BUDGET, note)
+            label, note = f"first view in a new process: {name}", "floor: a later view"
+            yield BenchRow(label, statistics.median(later), first, FIRST_VIEW_BUDGET, note)
 
 
 def _time_command(env: dict[str, str], argument: str, rounds: int = ROUNDS) -> float:
@@ -74,7 +74,7 @@ def _read_children_seconds() -> float:
 
 
 @contextmanager
-def _run(env: dict[str, str]) -> Iterator[tuple[int, int]]:
+def _start_server(env: dict[str, str]) -> Iterator[tuple[int, int]]:
     """Yield the process id and the port of ``klubba run`` as soon as it says that it answers."""
     with socket.create_server(("127.0.0.1", 0)) as probe:
         port = probe.getsockname()[1]

@@ -65,26 +65,30 @@ _KEYED = (
 )
 
 _Row = tuple[type[Base], dict[str, Any]]
-_First = Mapping[Any, int]  # the first free key of each model
+_FirstIds = Mapping[Any, int]  # the first free key of each model
 
 
-def fill(session: Session, *, years: int, until: date) -> None:
+def seed_years(session: Session, *, years: int, until: date) -> None:
     """Bulk-insert ``years`` years of cases, meetings and applications before ``until``."""
     board = session.scalars(select(Body).order_by(Body.id).limit(1)).one()
     notice_board = session.scalars(select(NoticeBoard).order_by(NoticeBoard.id).limit(1)).one()
     sample = create_sample(session)
-    for back in reversed(range(years)):
-        start = until - timedelta(days=365 * (back + 1))
-        first = {model: (session.scalar(select(func.max(model.id))) or 0) + 1 for model in _KEYED}
+    for years_back in reversed(range(years)):
+        start = until - timedelta(days=365 * (years_back + 1))
+        first_ids = {
+            model: (session.scalar(select(func.max(model.id))) or 0) + 1 for model in _KEYED
+        }
         tables: dict[type[Base], list[dict[str, Any]]] = {}  # in the order that they refer in
         for model, row in chain(
-            _register(start, first),
-            _applications(start, first, is_newest=not back),
-            _letters_and_agreements(start, first, sample.file.id, is_newest=not back),
-            _meetings(start, first, board),
-            _minutes(start, first, sample),
-            _notices(start, first, board, notice_board.id),
-            _paragraphs(start, first, board),
+            _list_register_rows(start, first_ids),
+            _list_application_rows(start, first_ids, is_newest=not years_back),
+            _list_letter_and_agreement_rows(
+                start, first_ids, sample.file.id, is_newest=not years_back
+            ),
+            _list_meeting_rows(start, first_ids, board),
+            _list_minutes_rows(start, first_ids, sample),
+            _list_posting_rows(start, first_ids, board, notice_board.id),
+            _list_paragraph_rows(start, first_ids, board),
         ):
             tables.setdefault(model, []).append(row)
         for model, rows in tables.items():
@@ -95,62 +99,62 @@ def _row(model: type[Base], **values: Any) -> _Row:
     return model, values
 
 
-def _days(start: date, number: int) -> list[date]:
-    """Return ``number`` days spread over a year, the last one not long before its end."""
-    return [start + timedelta(days=(n + 1) * 365 // number - 10) for n in range(number)]
+def _spread_days(start: date, day_count: int) -> list[date]:
+    """Return ``day_count`` days spread over a year, the last one not long before its end."""
+    return [start + timedelta(days=(n + 1) * 365 // day_count - 10) for n in range(day_count)]
 
 
-def _moment(day: date) -> datetime:
+def _to_datetime(day: date) -> datetime:
     return datetime.combine(day, time(10), tzinfo=UTC)
 
 
-def _register(start: date, first: _First) -> Iterator[_Row]:
+def _list_register_rows(start: date, first_ids: _FirstIds) -> Iterator[_Row]:
     """Yield the cases with their records and their rows in the log."""
-    for n, day in enumerate(_days(start, CASES)):
+    for n, day in enumerate(_spread_days(start, CASES)):
         yield _row(
             Case,
-            id=first[Case] + n,
-            number=f"D{first[Case] + n}",
+            id=first_ids[Case] + n,
+            number=f"D{first_ids[Case] + n}",
             heading=f"Insatsen Stegen vidare, del {n + 1}",
             counterpart="Arbetsförmedlingen" if n % 2 else "Försäkringskassan",
             state=CaseState.OPEN if n % 3 else CaseState.CLOSED,
             opened_on=day,
             version_id=1,
         )
-    for n, day in enumerate(_days(start, RECORDS)):
+    for n, day in enumerate(_spread_days(start, RECORDS)):
         late = timedelta(days=9 if n % 20 == 0 else 0)
         yield _row(
             Record,
-            id=first[Record] + n,
-            case_id=first[Case] + n % CASES,
+            id=first_ids[Record] + n,
+            case_id=first_ids[Case] + n % CASES,
             serial=n // CASES + 1,
             direction=(RecordDirection.IN, RecordDirection.OUT, RecordDirection.INTERNAL)[n % 3],
             dated=day,
             counterpart="Region Västerbotten",
             content=f"Underlag {n + 1} om rehabilitering och planering",
-            registered_at=_moment(day + late),
+            registered_at=_to_datetime(day + late),
             registered_by="Kansliet",
         )
-    for n, day in enumerate(_days(start, ENTRIES)):
+    for n, day in enumerate(_spread_days(start, ENTRIES)):
         yield _row(
             AuditEntry,
-            at=_moment(day),
+            at=_to_datetime(day),
             actor_name="Kansliet",
             action="registry.record_registered",
             subject_type=Case.__tablename__,
-            subject_id=first[Case] + n % CASES,
+            subject_id=first_ids[Case] + n % CASES,
             sentence=f"registrerade handling {n + 1}",
             details={},
         )
 
 
-def _meetings(start: date, first: _First, board: Body) -> Iterator[_Row]:
-    for n, day in enumerate(_days(start, MEETINGS)):
+def _list_meeting_rows(start: date, first_ids: _FirstIds, board: Body) -> Iterator[_Row]:
+    for n, day in enumerate(_spread_days(start, MEETINGS)):
         yield _row(
             Meeting,
-            id=first[Meeting] + n,
+            id=first_ids[Meeting] + n,
             body_id=board.id,
-            case_id=first[Case] + n,
+            case_id=first_ids[Case] + n,
             held_on=day,
             starts_at=time(9),
             ends_at=time(15),
@@ -161,14 +165,16 @@ def _meetings(start: date, first: _First, board: Body) -> Iterator[_Row]:
         )
 
 
-def _minutes(start: date, first: _First, sample: SampleMinutes) -> Iterator[_Row]:
+def _list_minutes_rows(start: date, first_ids: _FirstIds, sample: SampleMinutes) -> Iterator[_Row]:
     """Yield each meeting's minutes, frozen and signed by all."""
-    for n, day in enumerate(_days(start, MEETINGS)):
-        meeting, file, version = (first[key] + n for key in (Meeting, FileVersion, MinutesVersion))
+    for n, day in enumerate(_spread_days(start, MEETINGS)):
+        meeting, file, version = (
+            first_ids[key] + n for key in (Meeting, FileVersion, MinutesVersion)
+        )
         yield _row(Minutes, meeting_id=meeting, opened_at=time(9), closed_at=time(15), version_id=1)
         for person in sample.attendance:
             yield Attendance, {**person, "meeting_id": meeting}
-        document = first[Document] + n
+        document = first_ids[Document] + n
         yield _row(Document, id=document, kind="protokoll", title="Protokoll")
         yield _row(
             FileVersion,
@@ -181,7 +187,7 @@ def _minutes(start: date, first: _First, sample: SampleMinutes) -> Iterator[_Row
             filename=f"protokoll-{day}.docx",
             data=sample.copy_data(day, range(n * PARAGRAPHS + 1, (n + 1) * PARAGRAPHS + 1)),
             edited_by_hand=False,
-            created_at=_moment(day),
+            created_at=_to_datetime(day),
             created_by="Kansliet",
         )
         yield _row(
@@ -191,7 +197,7 @@ def _minutes(start: date, first: _First, sample: SampleMinutes) -> Iterator[_Row
             number=1,
             file_version_id=file,
             sha256=sample.file.sha256,
-            frozen_at=_moment(day),
+            frozen_at=_to_datetime(day),
             frozen_by="Kansliet",
             void_reason="",
         )
@@ -204,42 +210,44 @@ def _minutes(start: date, first: _First, sample: SampleMinutes) -> Iterator[_Row
                 sha256=sample.file.sha256,
                 method=AttestationMethod.ON_PAPER,
                 attested_on=day + _TO_ATTEST,
-                registered_at=_moment(day + _TO_ATTEST),
+                registered_at=_to_datetime(day + _TO_ATTEST),
                 registered_by="Kansliet",
                 scan_id=file,
             )
 
 
-def _notices(start: date, first: _First, board: Body, notice_board_id: int) -> Iterator[_Row]:
+def _list_posting_rows(
+    start: date, first_ids: _FirstIds, board: Body, notice_board_id: int
+) -> Iterator[_Row]:
     """Yield the notices of the minutes; the newest is still up."""
-    for n, day in enumerate(_days(start, MEETINGS)):
+    for n, day in enumerate(_spread_days(start, MEETINGS)):
         posted = day + _TO_ATTEST
-        down = posted + _APPEAL + timedelta(days=1)
+        take_down_on = posted + _APPEAL + timedelta(days=1)
         yield _row(
             Posting,
             notice_board_id=notice_board_id,
-            minutes_version_id=first[MinutesVersion] + n,
+            minutes_version_id=first_ids[MinutesVersion] + n,
             body_name=board.name,
             meeting_on=day,
             paragraphs="§§ 1–20",
             attested_on=posted,
             posted_on=posted,
-            posted_at=_moment(posted),
+            posted_at=_to_datetime(posted),
             posted_by="Kansliet",
             last_day=posted + _APPEAL,
-            take_down_on=down,
+            take_down_on=take_down_on,
             kept_at="Kansliet",
-            taken_down_at=_moment(down) if down < clock.today() else None,
+            taken_down_at=_to_datetime(take_down_on) if take_down_on < clock.today() else None,
         )
 
 
-def _paragraphs(start: date, first: _First, board: Body) -> Iterator[_Row]:
+def _list_paragraph_rows(start: date, first_ids: _FirstIds, board: Body) -> Iterator[_Row]:
     for n in range(MEETINGS * PARAGRAPHS):
-        key = first[Paragraph] + n
+        key = first_ids[Paragraph] + n
         yield _row(
             Paragraph,
             id=key,
-            meeting_id=first[Meeting] + n // PARAGRAPHS,
+            meeting_id=first_ids[Meeting] + n // PARAGRAPHS,
             position=n % PARAGRAPHS + 1,
             kind=ItemKind.DECISION,
             series=f"{board.id}:{start}",
@@ -252,10 +260,12 @@ def _paragraphs(start: date, first: _First, board: Body) -> Iterator[_Row]:
             yield _row(DecisionClause, paragraph_id=key, position=m, text=text)
 
 
-def _applications(start: date, first: _First, *, is_newest: bool) -> Iterator[_Row]:
+def _list_application_rows(start: date, first_ids: _FirstIds, *, is_newest: bool) -> Iterator[_Row]:
     """Yield a year's applications, one on each of the first cases, with its first record."""
     for n in range(APPLICATIONS):
-        key, case_id, record_id = (first[one] + n for one in (models.Application, Case, Record))
+        key, case_id, record_id = (
+            first_ids[model] + n for model in (models.Application, Case, Record)
+        )
         pending, granted = is_newest and n >= APPLICATIONS - _PENDING, _is_granted(n)
         outcome = (
             domain.ApplicationOutcome.GRANTED if granted else domain.ApplicationOutcome.REJECTED
@@ -270,7 +280,7 @@ def _applications(start: date, first: _First, *, is_newest: bool) -> Iterator[_R
                 paragraph_label="§ 12",
                 meeting_on=start + timedelta(days=200),
                 clauses=[],
-                recorded_at=_moment(start + timedelta(days=205)),
+                recorded_at=_to_datetime(start + timedelta(days=205)),
             )
         yield _row(
             models.Application,
@@ -292,8 +302,8 @@ def _applications(start: date, first: _First, *, is_newest: bool) -> Iterator[_R
             starts_on=start + timedelta(days=220),
             ends_on=start + timedelta(days=580),
             applied_ore=_ORE,
-            created_at=_moment(start + timedelta(days=n)),
-            submitted_at=_moment(start + timedelta(days=n + 5)),
+            created_at=_to_datetime(start + timedelta(days=n)),
+            submitted_at=_to_datetime(start + timedelta(days=n + 5)),
             outcome=None if pending else outcome,
             granted_ore=None if pending else _ORE * granted,
             paragraph_label="" if pending else "§ 12",
@@ -314,7 +324,7 @@ def _applications(start: date, first: _First, *, is_newest: bool) -> Iterator[_R
                 kind=domain.DecisionKind.GRANT if granted else domain.DecisionKind.REJECT,
                 reasons="" if granted else "Ramen räcker inte.",
                 record_id=record_id,
-                written_at=_moment(start + timedelta(days=200)),
+                written_at=_to_datetime(start + timedelta(days=200)),
                 written_by="Kansliet",
                 version_id=1,
             )
@@ -326,14 +336,16 @@ def _is_granted(place: int) -> bool:
     return place % 4 != 0
 
 
-def _letters_and_agreements(
-    start: date, first: _First, file_id: int, *, is_newest: bool
+def _list_letter_and_agreement_rows(
+    start: date, first_ids: _FirstIds, file_id: int, *, is_newest: bool
 ) -> Iterator[_Row]:
     """Yield decision letters and agreements. The initiatives come from ``figures``."""
     day = start + timedelta(days=207)
     for n in range(APPLICATIONS - (_PENDING + _WITHOUT_LETTER if is_newest else 0)):
-        key = first[models.Application] + n
-        yield _row(DecisionLetter, decision_id=key, file_version_id=file_id, sent_at=_moment(day))
+        key = first_ids[models.Application] + n
+        yield _row(
+            DecisionLetter, decision_id=key, file_version_id=file_id, sent_at=_to_datetime(day)
+        )
         if _is_granted(n):
             yield _row(
                 Agreement,

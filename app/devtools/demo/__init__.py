@@ -21,26 +21,26 @@ class By(TypedDict):
     actor: Actor
 
 
-class OnMeeting(By):
+class MeetingArgs(By):
     """Service arguments for an action on a meeting."""
 
     meeting: Meeting
 
 
-class OnApplication(By):
+class ApplicationArgs(By):
     """Service arguments for an action on an application."""
 
     application_id: int
 
 
-def workday(day: date) -> date:
+def workday_on_or_before(day: date) -> date:
     """Return the day, or the last working day before a weekend or a holiday."""
     while days.is_day_off(day):
         day -= timedelta(days=1)
     return day
 
 
-def at(day: date, hour: int = 11) -> AbstractContextManager[None]:
+def frozen_on(day: date, hour: int = 11) -> AbstractContextManager[None]:
     """Freeze the clock at an hour of a day inside the block, never later than now."""
-    wanted = datetime(day.year, day.month, day.day, hour, tzinfo=UTC)
-    return clock.frozen_at(min(wanted, clock.now()))
+    moment = datetime(day.year, day.month, day.day, hour, tzinfo=UTC)
+    return clock.frozen_at(min(moment, clock.now()))

@@ -13,7 +13,7 @@ from app.decisions.extracts.domain import DeliveryMethod
 from app.decisions.public_minutes import services as public_minutes
 from app.decisions.public_minutes.domain import Kind
 from app.devtools import seed_people
-from app.devtools.demo import at, happening, people, workday
+from app.devtools.demo import frozen_on, meeting_events, people, workday_on_or_before
 from app.devtools.demo.plans import ITEMS
 from app.devtools.demo.play import Player
 from app.funding.rulings.services import letters
@@ -56,35 +56,37 @@ _SENT: dict[str, tuple[DeliveryMethod, str]] = {
 _POSTED = "Förbundets revisorer"
 
 
-def happen_afterwards(player: Player) -> None:
+def play_post_meeting_events(player: Player) -> None:
     """Let minutes be published and corrected, extracts be sent, and signers read and comment.
 
     Minutes that were attested lately are left for whoever looks at the demonstration.
     """
     session = player.session
-    done = select(Meeting).where(Meeting.state.in_([_S.POSTED, _S.FINAL]))
-    for meeting in session.scalars(done.order_by(Meeting.held_on)).all():
-        with _office_day(player, meeting, _PUBLISHED_AFTER):
-            _show(player, meeting)
-    _mask(player)
-    _correct(player)
+    finished_meetings = select(Meeting).where(Meeting.state.in_([_S.POSTED, _S.FINAL]))
+    for meeting in session.scalars(finished_meetings.order_by(Meeting.held_on)).all():
+        with _frozen_after_attestation(player, meeting, _PUBLISHED_AFTER):
+            _publish_minutes(player, meeting)
+    _mask_and_republish(player)
+    _correct_and_republish(player)
     for meeting in session.scalars(select(Meeting).where(Meeting.state == _S.ATTESTED)):
-        _send(player, meeting)
+        _send_extracts(player, meeting)
     for meeting in session.scalars(select(Meeting).where(Meeting.state == _S.FROZEN)):
-        _read(player, meeting)
+        _play_review(player, meeting)
     _attest_immediately(player)
 
 
-def _attested_on(player: Player, meeting: Meeting) -> date:
-    return max(one.attested_on for one in player.version(meeting).attestations)
+def _get_last_attestation_day(player: Player, meeting: Meeting) -> date:
+    return max(attestation.attested_on for attestation in player.version(meeting).attestations)
 
 
-def _office_day(player: Player, meeting: Meeting, after: timedelta) -> AbstractContextManager[None]:
+def _frozen_after_attestation(
+    player: Player, meeting: Meeting, after: timedelta
+) -> AbstractContextManager[None]:
     """Freeze the clock on a workday the given time after the last signature."""
-    return at(workday(_attested_on(player, meeting) + after))
+    return frozen_on(workday_on_or_before(_get_last_attestation_day(player, meeting) + after))
 
 
-def _show(player: Player, meeting: Meeting) -> None:
+def _publish_minutes(player: Player, meeting: Meeting) -> None:
     """Publish the current minutes; old ones stay until they are unpublished."""
     session = player.session
     end = public_minutes.get_default_unpublish_day(session)
@@ -96,7 +98,9 @@ def _show(player: Player, meeting: Meeting) -> None:
     )
 
 
-def _found(session: Session, heading: str, *states: MeetingState) -> tuple[Meeting, Paragraph]:
+def _get_paragraph_by_heading(
+    session: Session, heading: str, *states: MeetingState
+) -> tuple[Meeting, Paragraph]:
     """Return the first § with a heading in a meeting in these states, and that meeting."""
     rows = (
         select(Meeting, Paragraph)
@@ -107,10 +111,10 @@ def _found(session: Session, heading: str, *states: MeetingState) -> tuple[Meeti
     return db.or_404(session.execute(rows).first())
 
 
-def _mask(player: Player) -> None:
+def _mask_and_republish(player: Player) -> None:
     """Mask what can be read as somebody's illness, and publish the minutes once more."""
-    meeting, paragraph = _found(player.session, _EXTENSION, _S.FINAL)
-    with _office_day(player, meeting, _MASKED_AFTER):
+    meeting, paragraph = _get_paragraph_by_heading(player.session, _EXTENSION, _S.FINAL)
+    with _frozen_after_attestation(player, meeting, _MASKED_AFTER):
         public_minutes.mask_by_hand(
             **player.cast.office,
             meeting_id=meeting.id,
@@ -120,23 +124,25 @@ def _mask(player: Player) -> None:
             kind=Kind.PERSONAL_DATA,
             reason="Insatserna har så få anställda att det går att förstå vem som avses.",
         )
-        _show(player, meeting)
+        _publish_minutes(player, meeting)
 
 
-def _correct(player: Player) -> None:
+def _correct_and_republish(player: Player) -> None:
     """Correct two figures that changed places, and publish the minutes with the rättelse."""
-    meeting, paragraph = _found(player.session, ITEMS["annual_report"].heading, _S.FINAL)
-    with _office_day(player, meeting, _CORRECTED_AFTER):
-        which: dict[str, Any] = {"number": paragraph.number, "wanted": _ERROR}
-        made = corrections.prepare_correction(**player.cast.on(meeting), **which)
-        proof = {"password": seed_people.PASSWORD, "code": seed_people.code_now()}
+    meeting, paragraph = _get_paragraph_by_heading(
+        player.session, ITEMS["annual_report"].heading, _S.FINAL
+    )
+    with _frozen_after_attestation(player, meeting, _CORRECTED_AFTER):
+        correction_args: dict[str, Any] = {"number": paragraph.number, "wanted": _ERROR}
+        prepared = corrections.prepare_correction(**player.cast.on(meeting), **correction_args)
+        credentials = {"password": seed_people.PASSWORD, "code": seed_people.current_totp_code()}
         corrections.sign_correction(
-            **player.cast.on(meeting), **which, sha256=made.sha256, strong=proof
+            **player.cast.on(meeting), **correction_args, sha256=prepared.sha256, strong=credentials
         )
-        _show(player, meeting)
+        _publish_minutes(player, meeting)
 
 
-def _send(player: Player, meeting: Meeting) -> None:
+def _send_extracts(player: Player, meeting: Meeting) -> None:
     """Send extracts of the meeting plan by e-mail and post; one letter stays unposted."""
     session = player.session
     numbers = [
@@ -144,7 +150,7 @@ def _send(player: Player, meeting: Meeting) -> None:
         for row in minutes.list_paragraphs(session, meeting.id)
         if row.number is not None and row.heading == ITEMS["meeting_plan"].heading
     ]
-    with at(_attested_on(player, meeting), 13):
+    with frozen_on(_get_last_attestation_day(player, meeting), 13):
         extracts.send_extracts(
             **player.cast.office,
             meeting_id=meeting.id,
@@ -155,7 +161,7 @@ def _send(player: Player, meeting: Meeting) -> None:
                 if line.name in _SENT
             ],
         )
-        player.mail_has_left()
+        player.mark_emails_sent()
         for line in extracts_queries.list_recipients(session, meeting.id):
             if line.name == _POSTED and line.dispatch_id is not None:
                 extracts.register_posted(
@@ -166,31 +172,33 @@ def _send(player: Player, meeting: Meeting) -> None:
                 )
 
 
-def _read(player: Player, meeting: Meeting) -> None:
+def _play_review(player: Player, meeting: Meeting) -> None:
     """Let all signers review the minutes: the chair approves, the attester comments."""
     session, cast = player.session, player.cast
     version = player.version(meeting)
-    ingrid, karin = (people.acting(cast.people[key], Role.REGULAR) for key in ("ingrid", "karin"))
-    with at(meeting.held_on + _READ_AFTER, 9):
+    ingrid, karin = (
+        people.build_actor(cast.people[key], Role.REGULAR) for key in ("ingrid", "karin")
+    )
+    with frozen_on(meeting.held_on + _READ_AFTER, 9):
         review.record_reading(session, version=version, person_id=player.cast.director.person_id)
-    with at(meeting.held_on + _READ_AFTER, 12):
+    with frozen_on(meeting.held_on + _READ_AFTER, 12):
         review.record_reading(session, version=version, person_id=ingrid.person_id)
-        told = review.add_comment(
+        chair_comment = review.add_comment(
             session,
             actor=ingrid,
             version_id=version.id,
-            paragraph_id=happening.paragraph_of(cast, meeting, "competence").id,
+            paragraph_id=meeting_events.get_item_paragraph(cast, meeting, "competence").id,
             text="Det här stämmer med vad vi kom fram till. Jag har inget att tillägga.",
         )
         review.mark_ready(session, actor=ingrid, version_id=version.id)
-    with at(meeting.held_on + _READ_AFTER + timedelta(days=1), 9):
-        review.resolve_comment(session, actor=player.cast.director, comment_id=told.id)
+    with frozen_on(meeting.held_on + _READ_AFTER + timedelta(days=1), 9):
+        review.resolve_comment(session, actor=player.cast.director, comment_id=chair_comment.id)
         review.record_reading(session, version=version, person_id=karin.person_id)
         review.add_comment(
             session,
             actor=karin,
             version_id=version.id,
-            paragraph_id=happening.paragraph_of(cast, meeting, "follow_up").id,
+            paragraph_id=meeting_events.get_item_paragraph(cast, meeting, "follow_up").id,
             text="Ska det inte framgå när styrgruppen för Arbetsspåret återkommer? Jag minns att "
             "vi sade före årsskiftet.",
         )
@@ -199,16 +207,16 @@ def _read(player: Player, meeting: Meeting) -> None:
 def _attest_immediately(player: Player) -> None:
     """Let the decision that an applicant waits for be signed at once, posted and sent by itself."""
     session = player.session
-    meeting, paragraph = _found(
+    meeting, paragraph = _get_paragraph_by_heading(
         session, f"Ansökan om medfinansiering, {ITEMS['vaxtplats'].heading}", _S.MINUTES_DRAFTING
     )
-    with at(meeting.held_on, 14):
-        about: dict[str, Any] = {**player.cast.on(meeting), "paragraph_id": paragraph.id}
-        freezing.declare_immediate(**about)
-        version = freezing.freeze_immediate(**about)
+    with frozen_on(meeting.held_on, 14):
+        paragraph_args: dict[str, Any] = {**player.cast.on(meeting), "paragraph_id": paragraph.id}
+        freezing.declare_immediate(**paragraph_args)
+        version = freezing.freeze_immediate(**paragraph_args)
         for signer in version.signers:
             player.sign(version, signer.person_id)
-    with at(meeting.held_on + timedelta(days=1)):
+    with frozen_on(meeting.held_on + timedelta(days=1)):
         player.post(meeting, paragraph.id)
         letters.send_letter(**player.cast.about(player.desk.made["vaxtplats"]))
-        player.mail_has_left()
+        player.mark_emails_sent()

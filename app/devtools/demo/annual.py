@@ -8,7 +8,7 @@ from typing import Any
 from PIL import Image, ImageDraw
 
 from app.association.organisation import queries as organisation
-from app.devtools.demo import at, earlier_years
+from app.devtools.demo import earlier_years, frozen_on
 from app.devtools.demo.play import Player
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.documents.files import domain
@@ -36,28 +36,28 @@ _DISCHARGED = {
 }
 
 
-def account_for_the_year(player: Player) -> None:
+def play_annual_report(player: Player) -> None:
     """Write, adopt, sign and audit the demo's annual report; two members have not answered."""
-    if not earlier_years.are_over():
+    if not earlier_years.are_seed_years_past():
         return
     session, office = player.session, player.cast.director
-    with at(ADOPTED_ON - timedelta(days=14)):
-        files.upload_branding(session, actor=office, files={domain.LOGOTYPE: _logotype()})
-        found = writing.create_document(session, actor=office, kind=PaperKind.ANNUAL, year=YEAR)
-        which: dict[str, Any] = {**player.cast.office, "document_id": found.id}
-        _write(found, which)
-        _illustrate(found, which)
-        _describe_initiatives(found, which)
-        adopting.freeze_document(**which)
-    _adopt(player, which)
-    with at(_SIGNED_ON):
-        board = [one.person_id for one in queries.list_awaited_signers(session, found)]
-        scan = _letter("Underskrifter")
-        signing.sign_on_paper(person_ids=board, day=_SIGNED_ON, file=scan, **which)
-    _audit(player, which)
+    with frozen_on(ADOPTED_ON - timedelta(days=14)):
+        files.upload_branding(session, actor=office, files={domain.LOGOTYPE: _draw_logotype()})
+        document = writing.create_document(session, actor=office, kind=PaperKind.ANNUAL, year=YEAR)
+        document_args: dict[str, Any] = {**player.cast.office, "document_id": document.id}
+        _write_sections(document, document_args)
+        _add_pictures(document, document_args)
+        _describe_initiatives(document, document_args)
+        adopting.freeze_document(**document_args)
+    _adopt_at_meeting(player, document_args)
+    with frozen_on(_SIGNED_ON):
+        board = [signer.person_id for signer in queries.list_awaited_signers(session, document)]
+        scan = _build_pdf_upload("Underskrifter")
+        signing.sign_on_paper(person_ids=board, day=_SIGNED_ON, file=scan, **document_args)
+    _play_audit_and_discharge(player, document_args)
 
 
-def _logotype() -> tuple[str, bytes]:
+def _draw_logotype() -> tuple[str, bytes]:
     """Draw the association's emblem: a river in a circle."""
     picture, file = Image.new("RGB", (480, 480), "white"), BytesIO()
     pen = ImageDraw.Draw(picture)
@@ -69,37 +69,39 @@ def _logotype() -> tuple[str, bytes]:
     return "logotyp.png", file.getvalue()
 
 
-def _letter(title: str) -> services.Upload:
+def _build_pdf_upload(title: str) -> services.Upload:
     return services.Upload(f"{title} {YEAR}.pdf", one_page_pdf(f"{title} {YEAR}"))
 
 
-def _write(found: YearDocument, which: dict[str, Any]) -> None:
-    for section in found.sections:
-        if text := earlier_years.WRITTEN["sections"].get(section.key):
+def _write_sections(document: YearDocument, document_args: dict[str, Any]) -> None:
+    for section in document.sections:
+        if text := earlier_years.SEED["sections"].get(section.key):
             writing.save_section(
                 section_id=section.id,
                 version=section.version_id,
                 heading=section.heading,
                 text=text,
-                **which,
+                **document_args,
             )
     computed = [AnnexKind.INITIATIVES, AnnexKind.INDICATORS, AnnexKind.SOCIAL]
-    contents.choose_annexes(annexes=computed, **which)
-    own = earlier_years.WRITTEN["annex"]
-    annex = contents.add_annex(heading=own["heading"], **which)
-    writing.save_section(section_id=annex.id, version=annex.version_id, **own, **which)
+    contents.choose_annexes(annexes=computed, **document_args)
+    annex_content = earlier_years.SEED["annex"]
+    annex = contents.add_annex(heading=annex_content["heading"], **document_args)
+    writing.save_section(
+        section_id=annex.id, version=annex.version_id, **annex_content, **document_args
+    )
 
 
-def _illustrate(document: YearDocument, which: dict[str, Any]) -> None:
+def _add_pictures(document: YearDocument, document_args: dict[str, Any]) -> None:
     summer = _draw_valley(("#cfe6ee", "#a3c4c0", "#6f9f8f", "#3f7566", "#e9f4f7"), 1000)
     alt_text = "Teckning av en älvdal med skogsklädda berg i sommarsol."
-    contents.add_picture(section_id=None, file=summer, alt_text=alt_text, **which)
+    contents.add_picture(section_id=None, file=summer, alt_text=alt_text, **document_args)
     contents.add_picture(
         section_id=next(section.id for section in document.sections if section.key == "foreword"),
         file=_draw_valley(("#f6e3cf", "#d9c3c0", "#9fa6bd", "#5b6f91", "#fbf4ec"), 560),
         alt_text="Teckning av en älvdal i vinterljus.",
         caption="Förbundet verkar i Skellefteå och Norsjö, längs Skellefteälven.",
-        **which,
+        **document_args,
     )
 
 
@@ -117,48 +119,54 @@ def _draw_valley(colours: tuple[str, ...], height: int) -> services.Upload:
     return services.Upload("Älvdalen.png", file.getvalue())
 
 
-def _describe_initiatives(document: YearDocument, which: dict[str, Any]) -> None:
+def _describe_initiatives(document: YearDocument, document_args: dict[str, Any]) -> None:
     """Write the pages of initiatives that predate Klubba and so have no application text."""
-    for page in services.build_draft(which["session"], document).pages:
-        texts = page.offered_texts | earlier_years.WRITTEN["pages"].get(page.facts.name, {})
-        contents.review_initiative(initiative_id=page.facts.id, texts=texts, **which)
+    for page in services.build_draft(document_args["session"], document).pages:
+        texts = page.offered_texts | earlier_years.SEED["pages"].get(page.facts.name, {})
+        contents.review_initiative(initiative_id=page.facts.id, texts=texts, **document_args)
 
 
-def _adopt(player: Player, which: dict[str, Any]) -> None:
+def _adopt_at_meeting(player: Player, document_args: dict[str, Any]) -> None:
     """Adopt the annual report at a meeting whose minutes then become final."""
-    with at(ADOPTED_ON - timedelta(days=11)):
+    with frozen_on(ADOPTED_ON - timedelta(days=11)):
         meeting = player.plan(ADOPTED_ON)
-        adopting.place_on_agenda(meeting_id=meeting.id, **which)
+        adopting.place_on_agenda(meeting_id=meeting.id, **document_args)
         player.summon(meeting)
-    with at(ADOPTED_ON, 8):
+    with frozen_on(ADOPTED_ON, 8):
         player.open(meeting)
-    with at(ADOPTED_ON, 14):
+    with frozen_on(ADOPTED_ON, 14):
         player.close(meeting)
     player.finish(meeting, attested_on=_SIGNED_ON - timedelta(days=2))
 
 
-def _audit(player: Player, which: dict[str, Any]) -> None:
+def _play_audit_and_discharge(player: Player, document_args: dict[str, Any]) -> None:
     session, auditor = player.session, player.cast.people["margareta"]
     members = organisation.list_members(session)
-    with at(_SIGNED_ON):
-        sending.send_document(recipients=[sending.Recipient(auditor.name, auditor.email)], **which)
-    with at(_AUDITED_ON):
+    with frozen_on(_SIGNED_ON):
+        sending.send_document(
+            recipients=[sending.Recipient(auditor.name, auditor.email)], **document_args
+        )
+    with frozen_on(_AUDITED_ON):
         for name, title in (
             (auditor.name, "Revisionsberättelse"),
             ("Statens revisor", "Revisionsberättelse, staten"),
         ):
             audits.register_audit_report(
-                auditor=name, day=_AUDITED_ON, file=_letter(title), **which
+                auditor=name, day=_AUDITED_ON, file=_build_pdf_upload(title), **document_args
             )
         recipients = [
-            sending.Recipient(one.name, f"registrator-{one.id}@klubba.example", one.id)
-            for one in members
+            sending.Recipient(
+                association_member.name,
+                f"registrator-{association_member.id}@klubba.example",
+                association_member.id,
+            )
+            for association_member in members
         ]
-        sending.send_document(recipients=recipients, **which)
+        sending.send_document(recipients=recipients, **document_args)
     for member in members:
         if day := _DISCHARGED.get(member.name):
-            with at(day + timedelta(days=7)):
+            with frozen_on(day + timedelta(days=7)):
                 answer = sending.DischargeAnswer(
-                    day, granted=True, extract=_letter("Protokollsutdrag")
+                    day, granted=True, extract=_build_pdf_upload("Protokollsutdrag")
                 )
-                sending.record_discharge(member_id=member.id, answer=answer, **which)
+                sending.record_discharge(member_id=member.id, answer=answer, **document_args)

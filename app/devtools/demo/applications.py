@@ -6,10 +6,10 @@ from datetime import date, timedelta
 from typing import Any
 
 from app.association.register.domain import MatterPaper
-from app.devtools.demo import OnApplication, at
-from app.devtools.demo.people import Cast, acting
-from app.devtools.demo.plans import Plan, plans
-from app.devtools.seed_applications import VAGEN_VIDARE, Answers, answers_for
+from app.devtools.demo import ApplicationArgs, frozen_on
+from app.devtools.demo.people import Cast, build_actor
+from app.devtools.demo.plans import Plan, load_application_plans
+from app.devtools.seed_applications import VAGEN_VIDARE, Answers, build_answers
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.funding.agreements import services as agreement_services
 from app.funding.agreements.domain import SignedBy
@@ -49,20 +49,20 @@ _REASONS = {
     Stance.GRANT_IN_PART: "Insatsen behövs, men lokalkostnaden bör rymmas hos sökanden.",
     Stance.REJECT: "Insatsen liknar ett arbete som redan pågår.",
 }
-VAGEN_VIDARE_CAME, VAGEN_VIDARE_MET = date(2017, 1, 20), date(2017, 2, 10)
+VAGEN_VIDARE_RECEIVED_ON, VAGEN_VIDARE_GROUP_MET_ON = date(2017, 1, 20), date(2017, 2, 10)
 
 
-class Desk:
+class ApplicationPlayer:
     """Plays applications one after the other; meetings ask it for those on their agenda."""
 
     def __init__(self, cast: Cast) -> None:
         self.session, self.cast = cast.session, cast
-        self.applicant = acting(cast.people["fatima"], Role.APPLICANT)
+        self.applicant = build_actor(cast.people["fatima"], Role.APPLICANT)
         self.today = clock.today()
-        self.plans = plans(self.today)
+        self.plans = load_application_plans(self.today)
         self.made: dict[str, Application] = {}
 
-    def frames_and_calls(self) -> None:
+    def set_up_frames_and_calls(self) -> None:
         """Set the years' frames, and open a call."""
         for year in [2017, *range(self.today.year, self.today.year + 4)]:
             frame.set_frame(
@@ -88,219 +88,247 @@ class Desk:
             call = call_services.create_call(**self.cast.office, facts=facts)
             call_services.publish_call(**self.cast.office, call_id=call.id)
 
-    def pending(self) -> None:
+    def play_pending_applications(self) -> None:
         """Play the applications not yet on an agenda: incomplete, in a group, new, a draft."""
         for key in ("trygg", "sparet", "forstudie", "kultur"):
             self.prepare(key)
-        self._draft()
+        self._create_shared_draft()
 
     def prepare(self, key: str) -> Application:
         """Play an application from its draft to a proposal, as far as its plan goes."""
         plan = self.plans[key]
-        came = self.today + timedelta(days=plan.submitted)
-        made = self._hand_in(answers_for(plan.seed), came, on_paper=plan.on_paper)
-        self.made[key] = made
+        received_on = self.today + timedelta(days=plan.submitted)
+        application = self._write_and_submit(
+            build_answers(plan.seed), received_on, on_paper=plan.on_paper
+        )
+        self.made[key] = application
         if plan.asked:
             due_on = self.today + timedelta(days=5)
-            with at(came + timedelta(days=2)):
+            with frozen_on(received_on + timedelta(days=2)):
                 completions.request_completion(
-                    **self.cast.about(made), points=list(plan.asked), due_on=due_on
+                    **self.cast.about(application), points=list(plan.asked), due_on=due_on
                 )
-        elif came + timedelta(days=_REGISTERED) <= self.today:
-            self._go_on(made, plan, came)
-        return made
+        elif received_on + timedelta(days=_REGISTERED) <= self.today:
+            self._play_preparation(application, plan, received_on)
+        return application
 
-    def vagen_vidare(self) -> Application:
+    def play_vagen_vidare(self) -> Application:
         """Play the application that the group met about on 10 February 2017."""
-        made = self._hand_in(VAGEN_VIDARE, VAGEN_VIDARE_CAME)
-        self.made["vagen"] = made
-        with at(VAGEN_VIDARE_CAME + timedelta(days=3)):
-            intake.register_application(**self.cast.about(made))
-        round_ = self.assign(made, "lsg", VAGEN_VIDARE_CAME + timedelta(days=6), VAGEN_VIDARE_MET)
+        application = self._write_and_submit(VAGEN_VIDARE, VAGEN_VIDARE_RECEIVED_ON)
+        self.made["vagen"] = application
+        with frozen_on(VAGEN_VIDARE_RECEIVED_ON + timedelta(days=3)):
+            intake.register_application(**self.cast.about(application))
+        round_ = self.assign_to_group(
+            application,
+            "lsg",
+            VAGEN_VIDARE_RECEIVED_ON + timedelta(days=6),
+            VAGEN_VIDARE_GROUP_MET_ON,
+        )
         people = ("lena", "mikael", "cecilia", "hakan", "maj")
-        self.opinions(round_, [(key, Stance.GRANT) for key in people], VAGEN_VIDARE_MET)
-        self.position(made, Stance.GRANT, VAGEN_VIDARE_MET, people)
-        with at(VAGEN_VIDARE_MET):
-            round_services.close_round(**self.cast.about(made))
-        self.propose(made, VAGEN_VIDARE_MET, DecisionKind.GRANT)
-        return made
+        self.send_opinions(
+            round_, [(key, Stance.GRANT) for key in people], VAGEN_VIDARE_GROUP_MET_ON
+        )
+        self.record_group_position(application, Stance.GRANT, VAGEN_VIDARE_GROUP_MET_ON, people)
+        with frozen_on(VAGEN_VIDARE_GROUP_MET_ON):
+            round_services.close_round(**self.cast.about(application))
+        self.propose(application, VAGEN_VIDARE_GROUP_MET_ON, DecisionKind.GRANT)
+        return application
 
-    def _hand_in(self, answers: Answers, came: date, *, on_paper: bool = False) -> Application:
+    def _write_and_submit(
+        self, answers: Answers, received_on: date, *, on_paper: bool = False
+    ) -> Application:
         """Write every page and submit; the office does it for what came on paper."""
         actor = self.cast.director if on_paper else self.applicant
-        with at(came - timedelta(days=2)):
-            made = self._write(answers, actor, on_paper=on_paper)
-        with at(came):
+        with frozen_on(received_on - timedelta(days=2)):
+            application = self._write_draft(answers, actor, on_paper=on_paper)
+        with frozen_on(received_on):
             scan = submissions.Scan("ansokan.pdf", one_page_pdf("Ansökan")) if on_paper else None
             submissions.submit_application(
                 self.session,
                 actor=actor,
-                application_id=made.id,
-                received_on=came if on_paper else None,
+                application_id=application.id,
+                received_on=received_on if on_paper else None,
                 scan=scan,
             )
-        return made
+        return application
 
-    def _write(self, answers: Answers, actor: Actor, *, on_paper: bool = False) -> Application:
-        made = drafts.create_draft(self.session, actor=actor, on_paper=on_paper)
-        which = OnApplication(session=self.session, actor=actor, application_id=made.id)
+    def _write_draft(
+        self, answers: Answers, actor: Actor, *, on_paper: bool = False
+    ) -> Application:
+        application = drafts.create_draft(self.session, actor=actor, on_paper=on_paper)
+        application_args = ApplicationArgs(
+            session=self.session, actor=actor, application_id=application.id
+        )
         for key, content in answers.items():
-            drafts.save_section(**which, key=key, version=0, content=content)
-        return made
+            drafts.save_section(**application_args, key=key, version=0, content=content)
+        return application
 
-    def _draft(self) -> None:
+    def _create_shared_draft(self) -> None:
         """Leave a draft that two people write on, with much still to answer."""
         plan = self.plans["kultur"]
-        answers = answers_for(replace(plan.seed, name="Rörelse i vardagen"))
-        kept = {key: answers[key] for key in ("organisation", "contacts", "initiative", "need")}
-        made = self._write(kept, self.applicant)
+        answers = build_answers(replace(plan.seed, name="Rörelse i vardagen"))
+        partial_answers = {
+            key: answers[key] for key in ("organisation", "contacts", "initiative", "need")
+        }
+        application = self._write_draft(partial_answers, self.applicant)
         person = self.cast.people["mikael"]
         invitation = invitations.invite(
             self.session,
             actor=self.applicant,
-            application_id=made.id,
+            application_id=application.id,
             colleague=Colleague(
                 person.given_name, person.family_name, person.email, WriterPart.WRITE
             ),
         )
         invitations.accept_invitation(
-            self.session, actor=acting(person, Role.MEMBER), invitation=invitation
+            self.session, actor=build_actor(person, Role.MEMBER), invitation=invitation
         )
 
-    def _go_on(self, made: Application, plan: Plan, came: date) -> None:
-        with at(came + timedelta(days=_REGISTERED)):
-            intake.register_application(**self.cast.about(made))
+    def _play_preparation(self, application: Application, plan: Plan, received_on: date) -> None:
+        with frozen_on(received_on + timedelta(days=_REGISTERED)):
+            intake.register_application(**self.cast.about(application))
         if plan.reserved:
-            intake.set_reserved(**self.cast.about(made), reserved=True)
+            intake.set_reserved(**self.cast.about(application), reserved=True)
         if not plan.group:
             return
-        meets = came + timedelta(days=_GROUP_MEETS)
-        round_ = self.assign(made, plan.group, came + timedelta(days=_ASSIGNED), meets)
-        self.opinions(round_, plan.stances, came + timedelta(days=_OPINIONS))
+        meets = received_on + timedelta(days=_GROUP_MEETS)
+        round_ = self.assign_to_group(
+            application, plan.group, received_on + timedelta(days=_ASSIGNED), meets
+        )
+        self.send_opinions(round_, plan.stances, received_on + timedelta(days=_OPINIONS))
         if plan.recused:
-            which = self._opinion(round_, plan.recused)
-            with at(came + timedelta(days=_OPINIONS)):
-                opinions.recuse(**which, ground=Ground.PARTY, text="Organisationen är sökande.")
+            opinion_args = self._build_opinion_args(round_, plan.recused)
+            with frozen_on(received_on + timedelta(days=_OPINIONS)):
+                opinions.recuse(
+                    **opinion_args, ground=Ground.PARTY, text="Organisationen är sökande."
+                )
         if plan.position is not None:
             present = [key for key, _ in plan.stances]
-            self.position(made, plan.position, meets, present, share=plan.share)
-            with at(came + timedelta(days=_READY)):
-                round_services.close_round(**self.cast.about(made))
+            self.record_group_position(application, plan.position, meets, present, share=plan.share)
+            with frozen_on(received_on + timedelta(days=_READY)):
+                round_services.close_round(**self.cast.about(application))
         if plan.proposal is not None:
-            day = came + timedelta(days=_PROPOSED)
-            self.propose(made, day, plan.proposal, share=plan.share, reasons=plan.reasons)
+            day = received_on + timedelta(days=_PROPOSED)
+            self.propose(application, day, plan.proposal, share=plan.share, reasons=plan.reasons)
 
     def place(self, key: str, meeting: Meeting) -> None:
         """Put a prepared application on the agenda of a meeting, with its papers."""
-        made, plan = self.made.get(key) or self.prepare(key), self.plans.get(key)
-        brief = briefs.make_brief(**self.cast.about(made))
+        application, plan = self.made.get(key) or self.prepare(key), self.plans.get(key)
+        brief = briefs.make_brief(**self.cast.about(application))
         agenda.put_on_agenda(
-            **self.cast.about(made),
+            **self.cast.about(application),
             meeting_id=meeting.id,
             background=plan.seed.summary if plan else VAGEN_VIDARE["initiative"]["summary"],
             presenter=self.cast.director.name,
-            papers=[MatterPaper(f"Beredningsunderlag, {made.name}", brief.id)],
+            papers=[MatterPaper(f"Beredningsunderlag, {application.name}", brief.id)],
         )
 
     def state(self, key: str) -> None:
         """Record the board's ruling on a demo application in its meeting's §."""
-        made, plan = self.made[key], self.plans.get(key)
+        application, plan = self.made[key], self.plans.get(key)
         kind = db.or_404(plan.decision) if plan else DecisionKind.GRANT
-        amounts = self.amounts(made, plan.share if plan else 100)
-        wanted = Ruling(kind, amounts=amounts, reasons=plan.reasons if plan else "")
-        ruling = proposals.validate_proposed_ruling(self.session, made, wanted)
-        (treatment,) = list_open_treatments(self.session, db.or_404(made.case_id))
+        amounts = self.compute_amounts(application, plan.share if plan else 100)
+        requested_ruling = Ruling(kind, amounts=amounts, reasons=plan.reasons if plan else "")
+        ruling = proposals.validate_proposed_ruling(self.session, application, requested_ruling)
+        (treatment,) = list_open_treatments(self.session, db.or_404(application.case_id))
         set_ruling(
             **self.cast.on(treatment.meeting),
             paragraph_id=db.or_404(treatment.paragraph).id,
-            ruling=proposals.to_matter_ruling(self.session, made, ruling),
+            ruling=proposals.to_matter_ruling(self.session, application, ruling),
         )
 
-    def after(self, key: str, day: date) -> None:
+    def play_after_decision(self, key: str, day: date) -> None:
         """Send the decision letter, sign any agreement, and start the initiative on its day."""
-        made = self.made[key]
-        with at(day):
-            letters.send_letter(**self.cast.about(made))
-            if made.outcome is ApplicationOutcome.REJECTED:
+        application = self.made[key]
+        with frozen_on(day):
+            letters.send_letter(**self.cast.about(application))
+            if application.outcome is ApplicationOutcome.REJECTED:
                 return
-            self._agree(made)
-            agreement_services.offer_agreement(**self.cast.about(made))
+            self._draft_agreement(application)
+            agreement_services.offer_agreement(**self.cast.about(application))
         signed = day + timedelta(days=10)
-        with at(signed):
+        with frozen_on(signed):
             agreement_services.sign_agreement(
-                **self.cast.about(made),
+                **self.cast.about(application),
                 signed_on=signed,
                 signed_by=SignedBy.ON_PAPER,
                 filename="overenskommelse.pdf",
                 content=one_page_pdf("Undertecknad överenskommelse"),
             )
-        self._run(made)
+        self._start_and_end_initiative(application)
 
-    def _agree(self, made: Application) -> None:
-        row = agreement_services.begin_agreement(**self.cast.about(made))
+    def _draft_agreement(self, application: Application) -> None:
+        row = agreement_services.begin_agreement(**self.cast.about(application))
         terms = replace(
             agreement_services.read_terms(row),
             our_signatory=f"{self.cast.people['ingrid'].name}, ordförande",
             owner_signatory="Birger Norlander, förvaltningschef",
         )
         agreement_services.save_agreement(
-            **self.cast.about(made), version=row.version_id, terms=terms
+            **self.cast.about(application), version=row.version_id, terms=terms
         )
 
-    def _run(self, made: Application) -> None:
-        found = initiatives.find_initiative_for_application(self.session, made.id)
-        if found is None:
+    def _start_and_end_initiative(self, application: Application) -> None:
+        initiative = initiatives.find_initiative_for_application(self.session, application.id)
+        if initiative is None:
             return
-        begins = max(found.starts_on, found.agreement_signed_on)  # rule AGR
-        for day, act in (
+        begins = max(initiative.starts_on, initiative.agreement_signed_on)  # rule AGR
+        for day, service in (
             (begins, initiative_services.start_initiative),
-            (found.ends_on, initiative_services.end_initiative),
+            (initiative.ends_on, initiative_services.end_initiative),
         ):
             if day < self.today:
-                with at(day):
-                    act(**self.cast.office, initiative_id=found.id)
+                with frozen_on(day):
+                    service(**self.cast.office, initiative_id=initiative.id)
 
-    def assign(self, made: Application, group: str, day: date, meets: date) -> Preparation:
+    def assign_to_group(
+        self, application: Application, group: str, day: date, meets: date
+    ) -> Preparation:
         """Assign the application to a preparatory group that meets on a given day."""
-        with at(day):
+        with frozen_on(day):
             return round_services.assign_to_group(
-                **self.cast.about(made),
+                **self.cast.about(application),
                 body_id=self.cast.groups[group].id,
                 meets_on=meets,
                 due_on=meets - timedelta(days=2),
             )
 
-    def opinions(
+    def send_opinions(
         self, round_: Preparation, stances: Iterable[tuple[str, Stance]], day: date
     ) -> None:
         """Let members send their organisations' opinions."""
         for key, stance in stances:
-            part = round_.application.applied_ore * 3 // 4 // 100 * 100
-            ore = part if stance is Stance.GRANT_IN_PART else None
-            with at(day):
+            partial_ore = round_.application.applied_ore * 3 // 4 // 100 * 100
+            ore = partial_ore if stance is Stance.GRANT_IN_PART else None
+            with frozen_on(day):
                 opinions.save_opinion(
-                    **self._opinion(round_, key), stance=stance, ore=ore, text=_REASONS[stance]
+                    **self._build_opinion_args(round_, key),
+                    stance=stance,
+                    ore=ore,
+                    text=_REASONS[stance],
                 )
-                opinions.send_opinion(**self._opinion(round_, key))
+                opinions.send_opinion(**self._build_opinion_args(round_, key))
 
-    def _opinion(self, round_: Preparation, key: str) -> dict[str, Any]:
+    def _build_opinion_args(self, round_: Preparation, key: str) -> dict[str, Any]:
         """Build the service arguments for a group member's own organisation's opinion."""
         self.session.expire(round_, ["opinions"])
         person = self.cast.people[key]
-        own = next(
-            one for one in round_.opinions if one.member_organisation.name == person.organisation
+        own_opinion = next(
+            opinion
+            for opinion in round_.opinions
+            if opinion.member_organisation.name == person.organisation
         )
-        actor = acting(person, Role.MEMBER, round_.body_id)
+        actor = build_actor(person, Role.MEMBER, round_.body_id)
         return {
             "session": self.session,
             "actor": actor,
-            "opinion_id": own.id,
-            "version": own.version_id,
+            "opinion_id": own_opinion.id,
+            "version": own_opinion.version_id,
         }
 
-    def position(
+    def record_group_position(
         self,
-        made: Application,
+        application: Application,
         stance: Stance,
         day: date,
         present: Iterable[str],
@@ -308,19 +336,19 @@ class Desk:
         share: int = 100,
     ) -> None:
         """Record the group's position on the application, and write its report."""
-        round_ = db.or_404(rounds.find_open_round_for_update(self.session, made.id))
-        part = made.applied_ore * share // 100 // 100 * 100
-        with at(day):
+        round_ = db.or_404(rounds.find_open_round_for_update(self.session, application.id))
+        partial_ore = application.applied_ore * share // 100 // 100 * 100
+        with frozen_on(day):
             round_services.set_position(
-                **self.cast.about(made),
+                **self.cast.about(application),
                 version=round_.version_id,
                 stance=stance,
-                ore=part if stance is Stance.GRANT_IN_PART else None,
+                ore=partial_ore if stance is Stance.GRANT_IN_PART else None,
                 text=_REASONS[stance],
             )
-            self._report(round_, present)
+            self._write_group_report(round_, present)
 
-    def _report(self, round_: Preparation, present: Iterable[str]) -> None:
+    def _write_group_report(self, round_: Preparation, present: Iterable[str]) -> None:
         """Write the group's report of the day."""
         meeting = round_.meeting
         if meeting is None:
@@ -340,7 +368,7 @@ class Desk:
 
     def propose(
         self,
-        made: Application,
+        application: Application,
         day: date,
         kind: DecisionKind,
         *,
@@ -348,14 +376,16 @@ class Desk:
         reasons: str = "",
     ) -> None:
         """Write the proposal to the board."""
-        with at(day):
+        with frozen_on(day):
             proposals.save_proposal(
-                **self.cast.about(made),
+                **self.cast.about(application),
                 version=0,
-                wanted=Ruling(kind, amounts=self.amounts(made, share), reasons=reasons),
+                wanted=Ruling(
+                    kind, amounts=self.compute_amounts(application, share), reasons=reasons
+                ),
             )
 
-    def amounts(self, made: Application, share: int) -> dict[Cell, int]:
+    def compute_amounts(self, application: Application, share: int) -> dict[Cell, int]:
         """Return a share of everything that is applied for, by year and line."""
-        whole = get_full_amounts(rulings.list_applied_lines(self.session, made.id))
-        return {cell: ore * share // 100 // 100 * 100 for cell, ore in whole.items()}
+        full_amounts = get_full_amounts(rulings.list_applied_lines(self.session, application.id))
+        return {cell: ore * share // 100 // 100 * 100 for cell, ore in full_amounts.items()}

@@ -6,8 +6,8 @@ from sqlalchemy import select
 
 from app.decisions.delegated import services as delegated
 from app.decisions.delegated.domain import DecisionKind
-from app.devtools.demo import at, workday
-from app.devtools.demo.people import Cast, acting
+from app.devtools.demo import frozen_on, workday_on_or_before
+from app.devtools.demo.people import Cast, build_actor
 from app.kernel.core.actor import Role
 from app.meetings.agenda import queries, services
 from app.meetings.agenda.domain import (
@@ -36,9 +36,9 @@ _ANSWERS = (
 _NOTE = "Fråga hur det gick förra gången, och vad kommunen själv betalar."
 
 
-def between_meetings(cast: Cast, today: date) -> None:
+def play_between_meetings(cast: Cast, today: date) -> None:
     """Play delegated decisions, a requested item, agenda drafting, replies and year plans."""
-    _decide(cast, workday(today - _AGO))
+    _register_delegated_decisions(cast, workday_on_or_before(today - _AGO))
     services.enqueue_matter(
         **cast.office,
         body_id=cast.board.id,
@@ -50,15 +50,17 @@ def between_meetings(cast: Cast, today: date) -> None:
     )
     drafting = select(Meeting).where(Meeting.state == MeetingState.DRAFTING)
     for meeting in cast.session.scalars(drafting.order_by(Meeting.held_on).limit(1)):
-        _write(cast, meeting)
-    coming = select(Meeting).where(Meeting.state == MeetingState.SUMMONED, Meeting.held_on >= today)
-    for meeting in cast.session.scalars(coming.order_by(Meeting.held_on).limit(1)):
-        _answer(cast, meeting)
+        _edit_draft_agenda(cast, meeting)
+    upcoming = select(Meeting).where(
+        Meeting.state == MeetingState.SUMMONED, Meeting.held_on >= today
+    )
+    for meeting in cast.session.scalars(upcoming.order_by(Meeting.held_on).limit(1)):
+        _reply_to_summons(cast, meeting)
     _plan_the_years(cast, today)
 
 
-def _decide(cast: Cast, day: date) -> None:
-    with at(day):
+def _register_delegated_decisions(cast: Cast, day: date) -> None:
+    with frozen_on(day):
         delegated.register_decision(
             **cast.office,
             kind=DecisionKind.DELEGATED,
@@ -81,16 +83,16 @@ def _decide(cast: Cast, day: date) -> None:
         )
 
 
-def _write(cast: Cast, meeting: Meeting) -> None:
+def _edit_draft_agenda(cast: Cast, meeting: Meeting) -> None:
     """Plan how long an item takes, let somebody else write it with the office, add an election."""
-    own = next(row for row in item_queries.load_agenda(cast.session, meeting.id) if row.annexes)
+    item = next(row for row in item_queries.load_agenda(cast.session, meeting.id) if row.annexes)
     agenda.edit_item(
         **cast.on(meeting),
-        item_id=own.id,
-        version=own.version,
+        item_id=item.id,
+        version=item.version,
         details=ItemDetails(planned_minutes=45),
     )
-    waiting.set_authors(**cast.on(meeting), item_id=own.id, person_ids=[cast.people["mikael"].id])
+    waiting.set_authors(**cast.on(meeting), item_id=item.id, person_ids=[cast.people["mikael"].id])
     agenda.add_item(
         **cast.on(meeting),
         heading="Val av ersättare i utvecklingsgruppen",
@@ -100,12 +102,12 @@ def _write(cast: Cast, meeting: Meeting) -> None:
     )
 
 
-def _answer(cast: Cast, meeting: Meeting) -> None:
+def _reply_to_summons(cast: Cast, meeting: Meeting) -> None:
     """Let some answer the summons to the next meeting, and one keep a note on its papers."""
     session = cast.session
-    asked = {row.person_id for row in queries.list_replies(session, meeting.id)}
+    summoned_ids = {row.person_id for row in queries.list_replies(session, meeting.id)}
     for key, answer, comment in _ANSWERS:
-        if (person_id := cast.people[key].id) in asked:
+        if (person_id := cast.people[key].id) in summoned_ids:
             replying.give_answer(
                 session,
                 actor=None,
@@ -115,21 +117,21 @@ def _answer(cast: Cast, meeting: Meeting) -> None:
                 comment=comment,
             )
     item = next(row for row in item_queries.load_agenda(session, meeting.id) if row.annexes)
-    karin = acting(cast.people["karin"], Role.REGULAR)
+    karin = build_actor(cast.people["karin"], Role.REGULAR)
     reader.save_note(session, actor=karin, meeting=meeting, item_id=item.id, text=_NOTE, version=0)
 
 
 def _plan_the_years(cast: Cast, today: date) -> None:
     """Adopt this year's plan as the meetings are, and propose next year's."""
-    this = calendar.propose_plan(**cast.office, body_id=cast.board.id, year=today.year)
-    calendar.adopt_plan(**cast.office, plan=this)
+    current_plan = calendar.propose_plan(**cast.office, body_id=cast.board.id, year=today.year)
+    calendar.adopt_plan(**cast.office, plan=current_plan)
     calendar.propose_plan(**cast.office, body_id=cast.board.id, year=today.year + 1)
-    reported = date(today.year, 3, 20)
-    if reported < today - timedelta(days=1):
+    reported_on = date(today.year, 3, 20)
+    if reported_on < today - timedelta(days=1):
         calendar.mark_duty(
             **cast.office,
             year=today.year,
             kind=DutyKind.ANNUAL_REPORT,
-            done_on=reported,
+            done_on=reported_on,
             reference="§ 5",
         )

@@ -11,8 +11,8 @@ from zlib import crc32
 from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
-from app.devtools.demo import at, earlier_years
-from app.devtools.seed_files import read
+from app.devtools.demo import earlier_years, frozen_on
+from app.devtools.seed_files import read_seed
 from app.finance.books import queries, services
 from app.finance.books.domain import AccountChart
 from app.finance.books.domain.outcome import LinePlacement
@@ -20,7 +20,7 @@ from app.funding.payments import queries as payments
 from app.kernel.core.actor import Actor
 from app.kernel.core.money import to_kronor, to_ore
 
-_WRITTEN = read("books")
+_SEED = read_seed("books")
 _BANK, _EQUITY, _INITIATIVES, _OWN_LINE = "1930", "2067", "4010", "1680"
 _MONTHS = 12
 
@@ -33,68 +33,79 @@ class _Year:
     results: Counter[tuple[str, str]]  # by account and project
 
 
-def keep_books(session: Session, actor: Actor, today: date) -> None:
+def play_bookkeeping(session: Session, actor: Actor, today: date) -> None:
     """Import SIE files for each year from 2024 (or else last year) and this year so far."""
     years: list[_Year] = []
-    if earlier_years.are_over():
-        years = [_written(session, year, n) for n, year in enumerate(earlier_years.YEARS)]
-        _type_key_figures(session, actor)
+    if earlier_years.are_seed_years_past():
+        years = [_build_seeded_year(session, year, n) for n, year in enumerate(earlier_years.YEARS)]
+        _enter_key_figures(session, actor)
     first = years[-1].ends_on.year + 1 if years else today.year - 1
     so_far = max(today.replace(day=1) - timedelta(days=1), today.replace(month=1, day=1))
     for ends_on in (*(date(year, 12, 31) for year in range(first, today.year)), so_far):
-        years.append(_later(session, ends_on, years[-1].closing if years else _balances(-1)))
+        years.append(
+            _build_later_year(session, ends_on, years[-1].closing if years else _read_balances(-1))
+        )
     for before, year in pairwise(years):
         day = min(year.ends_on + timedelta(days=41), today)
-        with at(day):
-            read_in(session, actor, year.ends_on, _file(session, year, before, day))
+        with frozen_on(day):
+            import_sie_file(
+                session, actor, year.ends_on, _build_sie_file(session, year, before, day)
+            )
 
 
-def _balances(column: int) -> dict[str, int]:
-    return {number: to_ore(Decimal(ends[column])) for number, _, *ends in _WRITTEN["balances"]}
+def _read_balances(column: int) -> dict[str, int]:
+    return {number: to_ore(Decimal(ends[column])) for number, _, *ends in _SEED["balances"]}
 
 
-def _results(session: Session, column: int, ends_on: date) -> Counter[tuple[str, str]]:
-    found: Counter[tuple[str, str]] = Counter()
-    for number, _, project, *amounts in _WRITTEN["results"]:
-        found[number, project] = to_ore(Decimal(amounts[column])) * ends_on.month // _MONTHS
+def _compute_results(session: Session, column: int, ends_on: date) -> Counter[tuple[str, str]]:
+    ore_by_account: Counter[tuple[str, str]] = Counter()
+    for number, _, project, *amounts in _SEED["results"]:
+        ore_by_account[number, project] = (
+            to_ore(Decimal(amounts[column])) * ends_on.month // _MONTHS
+        )
     for payment in payments.list_paid_in_year(session, ends_on.year):
         if payment.paid_on and payment.paid_on <= ends_on and not payment.struck_on:
-            found[_INITIATIVES, payment.initiative.name] += payment.ore
-    return found
+            ore_by_account[_INITIATIVES, payment.initiative.name] += payment.ore
+    return ore_by_account
 
 
-def _written(session: Session, year: int, column: int) -> _Year:
+def _build_seeded_year(session: Session, year: int, column: int) -> _Year:
     ends_on = date(year, 12, 31)
-    results = _results(session, column, ends_on)
-    return _Year(ends_on, _balances(column), _balances(column + 1), results)
+    results = _compute_results(session, column, ends_on)
+    return _Year(ends_on, _read_balances(column), _read_balances(column + 1), results)
 
 
-def _later(session: Session, ends_on: date, opening: dict[str, int]) -> _Year:
-    results = _results(session, -1, ends_on)
-    number, project, kronor = _WRITTEN["later"]
+def _build_later_year(session: Session, ends_on: date, opening: dict[str, int]) -> _Year:
+    results = _compute_results(session, -1, ends_on)
+    number, project, kronor = _SEED["later"]
     results[number, project] = to_ore(Decimal(kronor)) * ends_on.month // _MONTHS
     return _Year(ends_on, opening, opening | {_BANK: opening[_BANK] - results.total()}, results)
 
 
-def _file(session: Session, year: _Year, before: _Year, day: date) -> bytes:
-    projects = {project for one in (year, before) for _, project in one.results if project}
+def _build_sie_file(session: Session, year: _Year, previous_year: _Year, day: date) -> bytes:
+    projects = {
+        project
+        for book_year in (year, previous_year)
+        for _, project in book_year.results
+        if project
+    }
     codes = {name: 1000 + crc32(name.encode()) % 9000 for name in sorted(projects)}
-    names = {row[0]: row[1] for row in (*_WRITTEN["balances"], *_WRITTEN["results"])}
+    names = {row[0]: row[1] for row in (*_SEED["balances"], *_SEED["results"])}
     lines = [
         '#FLAGGA 0\n#PROGRAM "Byråns bokföring" 1\n#FORMAT PC8\n#SIETYP 3\n#KPTYP EUBAS97',
         f"#GEN {day:%Y%m%d}\n#OMFATTN {year.ends_on:%Y%m%d}",
-        f'#FNAMN "{_WRITTEN["company"]}"',
+        f'#FNAMN "{_SEED["company"]}"',
         f"#ORGNR {organisation.get_association(session).organisation_number}",
         f'#KONTO {_EQUITY} "Balanserat resultat"\n#DIM 6 Projekt',
         *(f'#KONTO {number} "{name}"' for number, name in names.items()),
         *(f'#OBJEKT 6 {code} "{name}"' for name, code in codes.items()),
-        *_records(0, year, codes),
-        *_records(-1, before, codes),
+        *_list_sie_records(0, year, codes),
+        *_list_sie_records(-1, previous_year, codes),
     ]
     return "\n".join(lines).encode("cp437", "replace")
 
 
-def _records(index: int, year: _Year, codes: dict[str, int]) -> Iterator[str]:
+def _list_sie_records(index: int, year: _Year, codes: dict[str, int]) -> Iterator[str]:
     yield f"#RAR {index} {year.ends_on.year}0101 {year.ends_on.year}1231"
     equity = {_EQUITY: -sum(year.opening.values())}
     totals: Counter[str] = Counter()
@@ -108,10 +119,10 @@ def _records(index: int, year: _Year, codes: dict[str, int]) -> Iterator[str]:
         yield from (f"{label} {index} {key} {to_kronor(ore)}" for key, ore in amounts.items())
 
 
-def read_in(session: Session, actor: Actor, ends_on: date, content: bytes) -> None:
+def import_sie_file(session: Session, actor: Actor, ends_on: date, content: bytes) -> None:
     """Import a SIE file through every step until its figures are in use."""
-    brought = services.parse_upload(f"Bokföring {ends_on:%Y-%m}.se", content)
-    book = services.add_book(session, actor=actor, upload=brought)
+    parsed_file = services.parse_upload(f"Bokföring {ends_on:%Y-%m}.se", content)
+    book = services.add_book(session, actor=actor, upload=parsed_file)
     period = services.Period(
         ends_on, AccountChart.BAS, book.dimension, previous_year_confirmed=ends_on.month > 3
     )
@@ -123,10 +134,10 @@ def read_in(session: Session, actor: Actor, ends_on: date, content: bytes) -> No
     services.use_book(session, actor=actor, book=book, version=book.version_id)
 
 
-def _type_key_figures(session: Session, actor: Actor) -> None:
-    typed = {int(year): kronor for year, kronor in _WRITTEN["key_figures"].items()}
-    with at(date(earlier_years.YEARS[-1] + 1, 2, 10)):
-        for year in (*typed, *earlier_years.YEARS):
-            ore = [100 * kronor for kronor in typed.get(year, ())]
+def _enter_key_figures(session: Session, actor: Actor) -> None:
+    kronor_by_year = {int(year): kronor for year, kronor in _SEED["key_figures"].items()}
+    with frozen_on(date(earlier_years.YEARS[-1] + 1, 2, 10)):
+        for year in (*kronor_by_year, *earlier_years.YEARS):
+            ore = [100 * kronor for kronor in kronor_by_year.get(year, ())]
             figures = dict(zip(services.KEY_FIGURE_LABELS, ore, strict=False)) | {"staff": 0}
             services.save_key_figures(session, actor=actor, year=year, version=0, figures=figures)

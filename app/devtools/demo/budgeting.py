@@ -6,8 +6,8 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.devtools.demo import at, earlier_years
-from app.devtools.seed_files import read
+from app.devtools.demo import earlier_years, frozen_on
+from app.devtools.seed_files import read_seed
 from app.finance.books.domain.lines import INDIVIDUAL, STATE
 from app.finance.budget import queries, services
 from app.finance.budget.domain import plan as rules
@@ -22,54 +22,55 @@ from app.kernel.core import clock
 from app.kernel.core.actor import Actor
 from app.kernel.database import db
 
-_WRITTEN = read("budgets")
+_SEED = read_seed("budgets")
 _RAISED = 150_000_00
 _TEAMS, _FREED = BudgetItem(INDIVIDUAL, "Samverkansteamen"), 1_250_000_00
 
 
-def keep_budgets(session: Session, actor: Actor, today: date) -> None:
+def play_budgets(session: Session, actor: Actor, today: date) -> None:
     """Play the budgets of past years, this year so far, and next year's as a draft."""
-    over = (*earlier_years.YEARS, today.year - 1) if earlier_years.are_over() else ()
-    for year in (*over, today.year):
-        desk = _Desk(session, actor, year, today.year)
-        decided, granted = date(year - 1, 11, 24), _granted_then(session, year)
-        with at(decided + timedelta(days=12)):
+    past_years = (
+        (*earlier_years.YEARS, today.year - 1) if earlier_years.are_seed_years_past() else ()
+    )
+    for year in (*past_years, today.year):
+        desk = _BudgetPlayer(session, actor, year, today.year)
+        decided, granted = date(year - 1, 11, 24), _load_original_grants(session, year)
+        with frozen_on(decided + timedelta(days=12)):
             desk.adopt(desk.draft(granted), decided, "§ 48")
-            desk.hear_from_the_state()
-        if year in over:
-            with at(date(year, 3, 1)):
+            desk.enter_state_contribution()
+        if year in past_years:
+            with frozen_on(date(year, 3, 1)):
                 desk.receive()
-    _go_on(_Desk(session, actor, today.year, today.year), today)
-    with at(today - timedelta(days=16)):
-        following = _Desk(session, actor, today.year + 1, today.year)
+    _play_current_year(_BudgetPlayer(session, actor, today.year, today.year), today)
+    with frozen_on(today - timedelta(days=16)):
+        following = _BudgetPlayer(session, actor, today.year + 1, today.year)
         following.draft(
-            ledger_queries.map_committed_by_item(session, following.year),
-            _WRITTEN["later"]["comment"],
+            ledger_queries.map_committed_by_item(session, following.year), _SEED["later"]["comment"]
         )
         following.consult()
 
 
-def _granted_then(session: Session, year: int) -> Amounts:
+def _load_original_grants(session: Session, year: int) -> Amounts:
     """Return the grants of 2023 and 2024 as they were before any money was returned."""
-    known = earlier_years.initiatives(session)
-    if not (known and year in earlier_years.YEARS):
+    initiatives_by_name = earlier_years.map_initiatives_by_name(session)
+    if not (initiatives_by_name and year in earlier_years.YEARS):
         return {}
     first = earlier_years.YEARS.index(year)
     return {
-        BudgetItem.of(build_initiative_activity(known[one["name"]])): tuple(
-            100 * kronor for kronor in [*one["granted"][first:], 0, 0][: len(YEAR_OFFSETS)]
+        BudgetItem.of(build_initiative_activity(initiatives_by_name[seed["name"]])): tuple(
+            100 * kronor for kronor in [*seed["granted"][first:], 0, 0][: len(YEAR_OFFSETS)]
         )
-        for one in earlier_years.WRITTEN["initiatives"]
+        for seed in earlier_years.SEED["initiatives"]
     }
 
 
-def _address(member: str) -> str:
+def _invent_email(member: str) -> str:
     name = member.split()[-1 if member.startswith("Region") else 0].lower()
     return f"registrator@{name.translate(str.maketrans('åäö', 'aao'))}.example"
 
 
 @dataclass(frozen=True, slots=True)
-class _Desk:
+class _BudgetPlayer:
     """Plays the office's budget actions for one year."""
 
     session: Session
@@ -78,109 +79,133 @@ class _Desk:
     present: int  # the year in which the demonstration is loaded
 
     @property
-    def written(self) -> Any:
-        return _WRITTEN.get(str(self.year), _WRITTEN["later"])
+    def seed(self) -> Any:
+        return _SEED.get(str(self.year), _SEED["later"])
 
     @property
-    def of_budget(self) -> dict[str, Any]:
-        found = db.or_404(queries.find_budget_year(self.session, self.year))
-        return {"actor": self.actor, "version": found.version_id}
+    def budget_args(self) -> dict[str, Any]:
+        budget_year = db.or_404(queries.find_budget_year(self.session, self.year))
+        return {"actor": self.actor, "version": budget_year.version_id}
 
     @property
-    def of_contributions(self) -> dict[str, Any]:
-        found = queries.find_contribution_year(self.session, self.year)
-        return {"actor": self.actor, "year": self.year, "version": found.version_id if found else 0}
+    def contribution_args(self) -> dict[str, Any]:
+        contribution_year = queries.find_contribution_year(self.session, self.year)
+        return {
+            "actor": self.actor,
+            "year": self.year,
+            "version": contribution_year.version_id if contribution_year else 0,
+        }
 
     def draft(self, granted: Amounts, comment: str = "") -> Budget:
         session, basis = self.session, Basis.PER_CENT
-        members = {one.name: one.id for one in queries.list_members(session, self.year)}
-        keys = {members[name]: parse_key(key, basis) for name, key in _WRITTEN["keys"].items()}
-        ore = 100 * self.written["contributions"]
+        members = {member.name: member.id for member in queries.list_members(session, self.year)}
+        keys = {members[name]: parse_key(key, basis) for name, key in _SEED["keys"].items()}
+        ore = 100 * self.seed["contributions"]
         contributing.split_contributions(
-            session, ore=ore, basis=basis, keys=keys, **self.of_contributions
+            session, ore=ore, basis=basis, keys=keys, **self.contribution_args
         )
         row = services.create_draft(session, actor=self.actor, year=self.year)
-        own: Amounts = {
+        seed_amounts: Amounts = {
             BudgetItem(line, name): tuple(100 * kronor for _ in YEAR_OFFSETS)
-            for line, name, kronor in self.written["rows"]
+            for line, name, kronor in self.seed["rows"]
         }
-        paid = {one.line: one.decided for one in queries.list_shares_for_year(session, self.year)}
-        amounts = rules.apply_contributions(rules.apply_grants(self.opened(own), granted), paid)
-        written = {"amounts": amounts, "comment": comment, "reserved": _WRITTEN["reserved"]}
-        services.save_draft(session, row=row, **written, **self.of_budget)
+        paid = {
+            contribution.line: contribution.decided
+            for contribution in queries.list_shares_for_year(session, self.year)
+        }
+        amounts = rules.apply_contributions(
+            rules.apply_grants(self.free_team_funds(seed_amounts), granted), paid
+        )
+        budget_fields = {"amounts": amounts, "comment": comment, "reserved": _SEED["reserved"]}
+        services.save_draft(session, row=row, **budget_fields, **self.budget_args)
         return row
 
-    def opened(self, own: Amounts) -> Amounts:
+    def free_team_funds(self, amounts: Amounts) -> Amounts:
         """From next year, move part of the teams' money to what can be applied for."""
-        freed = [_FREED * (self.year + at > self.present) for at in YEAR_OFFSETS]
-        return dict(own) | {
-            item: tuple(ore + sign * more for ore, more in zip(own[item], freed, strict=True))
+        freed = [_FREED * (self.year + offset > self.present) for offset in YEAR_OFFSETS]
+        return dict(amounts) | {
+            item: tuple(
+                ore + sign * freed_ore for ore, freed_ore in zip(amounts[item], freed, strict=True)
+            )
             for item, sign in ((_TEAMS, -1), (BudgetItem(INDIVIDUAL), 1))
-            if _TEAMS in own
+            if _TEAMS in amounts
         }
 
     def adopt(self, row: Budget, day: date, reference: str) -> None:
         adopting.record_external_adoption(
-            self.session, row=row, day=day, reference=reference, **self.of_budget
+            self.session, row=row, day=day, reference=reference, **self.budget_args
         )
 
-    def hear_from_the_state(self) -> None:
-        for one in queries.list_shares_for_year(self.session, self.year):
-            if one.line == STATE and (kronor := self.written.get("from_the_state")):
+    def enter_state_contribution(self) -> None:
+        for contribution in queries.list_shares_for_year(self.session, self.year):
+            if contribution.line == STATE and (kronor := self.seed.get("from_the_state")):
                 contributing.record_member_decision(
                     self.session,
-                    member_id=one.member_id,
+                    member_id=contribution.member_id,
                     decided=100 * kronor,
                     reference="Försäkringskassans beslut om tilldelning",
-                    **self.of_contributions,
+                    **self.contribution_args,
                 )
 
     def request(self) -> None:
-        every = queries.list_shares_for_year(self.session, self.year)
-        asked = {one.member_id: (one.next_instalment(2), _address(one.name)) for one in every}
-        asking = Request(asked, clock.today() + timedelta(days=30), "Bankgiro", _WRITTEN["giro"])
+        contributions = queries.list_shares_for_year(self.session, self.year)
+        requests_by_member = {
+            contribution.member_id: (
+                contribution.next_instalment(2),
+                _invent_email(contribution.name),
+            )
+            for contribution in contributions
+        }
+        request = Request(
+            requests_by_member, clock.today() + timedelta(days=30), "Bankgiro", _SEED["giro"]
+        )
         contributing.request_contributions(
-            self.session, payment_request=asking, **self.of_contributions
+            self.session, payment_request=request, **self.contribution_args
         )
 
-    def receive(self, *, but: str = "") -> None:
-        for one in queries.list_shares_for_year(self.session, self.year):
-            if one.name != but:
+    def receive(self, *, except_member: str = "") -> None:
+        for contribution in queries.list_shares_for_year(self.session, self.year):
+            if contribution.name != except_member:
                 contributing.record_payment(
                     self.session,
-                    member_id=one.member_id,
-                    ore=(one.requested or one.decided) - one.received,
+                    member_id=contribution.member_id,
+                    ore=(contribution.requested or contribution.decided) - contribution.received,
                     day=clock.today(),
-                    **self.of_contributions,
+                    **self.contribution_args,
                 )
 
     def consult(self) -> None:
         session = self.session
-        found = consulting.send_proposal(
+        consultation = consulting.send_proposal(
             session,
             actor=self.actor,
             year=self.year,
             due_on=clock.today() + timedelta(days=28),
             message="",
-            emails={one.id: _address(one.name) for one in queries.list_members(session, self.year)},
+            emails={
+                association_member.id: _invent_email(association_member.name)
+                for association_member in queries.list_members(session, self.year)
+            },
         )
-        views = {one.member.name: one for one in found.views}
-        for member, stance, who, text in _WRITTEN["consultation"]["views"]:
-            said = Answer(Stance(stance), text, who, clock.today())
-            consulting.save_answer(session, actor=None, view=views[member], version=0, answer=said)
+        views = {view.member.name: view for view in consultation.views}
+        for member, stance, answered_by, text in _SEED["consultation"]["views"]:
+            answer = Answer(Stance(stance), text, answered_by, clock.today())
+            consulting.save_answer(
+                session, actor=None, view=views[member], version=0, answer=answer
+            )
 
 
-def _go_on(desk: _Desk, today: date) -> None:
+def _play_current_year(desk: _BudgetPlayer, today: date) -> None:
     """Request this year's contributions by halves, and revise its budget in the summer."""
-    for month, late in ((1, ""), (7, "Norsjö kommun")):
+    for month, late_member in ((1, ""), (7, "Norsjö kommun")):
         if (day := date(desk.year, month, 15)) < today:
-            with at(day):
+            with frozen_on(day):
                 desk.request()
         if (day := date(desk.year, month + 1, 10)) < today:
-            with at(day):
-                desk.receive(but=late)
+            with frozen_on(day):
+                desk.receive(except_member=late_member)
     if (day := date(desk.year, 6, 12)) < today:
-        with at(day):
+        with frozen_on(day):
             session = desk.session
             row = services.create_draft(session, actor=desk.actor, year=desk.year)
             amounts = dict(queries.load_plan(session, row).amounts)
@@ -192,7 +217,7 @@ def _go_on(desk: _Desk, today: date) -> None:
                     session, desk.year
                 ).items()
             }
-            amounts, comment = rules.apply_grants(amounts, granted), desk.written["revised"]
-            written = {"amounts": amounts, "comment": comment, "reserved": row.reserved}
-            services.save_draft(session, row=row, **written, **desk.of_budget)
+            amounts, comment = rules.apply_grants(amounts, granted), desk.seed["revised"]
+            budget_fields = {"amounts": amounts, "comment": comment, "reserved": row.reserved}
+            services.save_draft(session, row=row, **budget_fields, **desk.budget_args)
             desk.adopt(row, day, "§ 21")

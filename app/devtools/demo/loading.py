@@ -9,18 +9,18 @@ from app.devtools import seed_minutes, seed_minutes_play, seed_summons
 from app.devtools.demo import (
     afterwards,
     annual,
-    asking,
-    at,
     between,
     bookkeeping,
     budgeting,
     earlier_years,
     following_goals,
+    frozen_on,
     paying,
     public_records,
     reporting,
+    surveys,
 )
-from app.devtools.demo.applications import VAGEN_VIDARE_MET
+from app.devtools.demo.applications import VAGEN_VIDARE_GROUP_MET_ON
 from app.devtools.demo.people import FOUNDED, load_association
 from app.devtools.demo.plans import MEETINGS
 from app.devtools.demo.play import Player
@@ -36,59 +36,59 @@ def load(session: Session) -> None:
     # The invented year's notices count as seen; from now on the worker looks for itself.
     session.add(BoardWatch(first_seen_at=FOUNDED, last_seen_at=clock.now()))
     player, office, today = Player(cast), cast.director, clock.today()
-    player.desk.frames_and_calls()
+    player.desk.set_up_frames_and_calls()
     _play_minutes(player)
     _play_summons(player)
     earlier_years.play_initiatives(session, office)
     for demo in MEETINGS:
         player.play(demo)
-    afterwards.happen_afterwards(player)
-    between.between_meetings(cast, today)
-    player.desk.pending()
-    reporting.report(session, player.desk.applicant, office, today)
-    paying.pay(cast, today)
-    bookkeeping.keep_books(session, office, today)
-    asking.ask(session, office, today)
-    budgeting.keep_budgets(session, office, today)
-    asking.compare_with_riket(session, office)
-    following_goals.follow_goals(cast, today)
-    annual.account_for_the_year(player)
-    asking.show_to_everybody(session, office)
-    public_records.keep_records(session, office, today)
-    player.mail_has_left()
+    afterwards.play_post_meeting_events(player)
+    between.play_between_meetings(cast, today)
+    player.desk.play_pending_applications()
+    reporting.play_reports(session, player.desk.applicant, office, today)
+    paying.play_payments(cast, today)
+    bookkeeping.play_bookkeeping(session, office, today)
+    surveys.play_surveys(session, office, today)
+    budgeting.play_budgets(session, office, today)
+    surveys.enter_national_results(session, office)
+    following_goals.play_goals(cast, today)
+    annual.play_annual_report(player)
+    surveys.publish_indicators(session, office)
+    public_records.play_public_records(session, office, today)
+    player.mark_emails_sent()
 
 
 def _play_minutes(player: Player) -> None:
     """Play the meeting of 2016-11-18 from its agenda to minutes that nobody can appeal any more."""
-    with at(date(2016, 10, 3), 9):
-        meeting = seed_minutes_play.plan(player.cast)
-    with at(seed_minutes.SUMMONED_ON, 10):
+    with frozen_on(date(2016, 10, 3), 9):
+        meeting = seed_minutes_play.plan_meeting(player.cast)
+    with frozen_on(seed_minutes.SUMMONED_ON, 10):
         player.summon(meeting)
-    with at(seed_minutes.HELD_ON, 10):
+    with frozen_on(seed_minutes.HELD_ON, 10):
         seed_minutes_play.add_late_items(player.cast, meeting)
-        seed_minutes_play.hold(player.cast, meeting)
+        seed_minutes_play.hold_meeting(player.cast, meeting)
     player.finish(meeting, attested_on=seed_minutes.ATTESTATION_ON)
 
 
 def _play_summons(player: Player) -> None:
     """Play the meeting of 2017-02-24: the summons follows the facts, the decisions are invented."""
     cast = player.cast
-    made = player.desk.vagen_vidare()
-    with at(date(2017, 1, 9), 9):
-        meeting = seed_summons.plan(
+    application = player.desk.play_vagen_vidare()
+    with frozen_on(date(2017, 1, 9), 9):
+        meeting = seed_summons.plan_meeting(
             **cast.office,
             body_id=cast.board.id,
             convener_id=cast.director.person_id,
-            cases={_VAGEN_VIDARE: db.or_404(made.case_id)},
+            cases={_VAGEN_VIDARE: db.or_404(application.case_id)},
         )
-    with at(VAGEN_VIDARE_MET + timedelta(days=4)):
+    with frozen_on(VAGEN_VIDARE_GROUP_MET_ON + timedelta(days=4)):
         player.desk.place("vagen", meeting)
-    with at(seed_summons.SENT_ON, 10):
+    with frozen_on(seed_summons.SENT_ON, 10):
         player.summon(meeting)
-    with at(seed_summons.HELD_ON, 8):
+    with frozen_on(seed_summons.HELD_ON, 8):
         player.open(meeting)
-    with at(seed_summons.HELD_ON, 13):
+    with frozen_on(seed_summons.HELD_ON, 13):
         player.desk.state("vagen")
         player.close(meeting)
     player.finish(meeting, attested_on=seed_summons.HELD_ON + timedelta(days=6))
-    player.desk.after("vagen", seed_summons.HELD_ON + timedelta(days=10))
+    player.desk.play_after_decision("vagen", seed_summons.HELD_ON + timedelta(days=10))

@@ -4,8 +4,8 @@ from datetime import date, timedelta
 
 from sqlalchemy.orm import Session
 
-from app.devtools.demo import at
-from app.devtools.demo.people import Cast, acting
+from app.devtools.demo import frozen_on
+from app.devtools.demo.people import Cast, build_actor
 from app.funding.initiatives import queries as initiatives
 from app.funding.initiatives.models import Initiative
 from app.funding.payments import queries
@@ -17,59 +17,68 @@ from app.kernel.core.actor import Actor, Role
 from app.kernel.text.table_writer import Ore, to_csv
 
 
-def pay(cast: Cast, today: date) -> None:
+def play_payments(cast: Cast, today: date) -> None:
     """Enter the planned payments of past years, and two payment requests for this year."""
-    clerk, director = acting(cast.people["jonas"], Role.ADMINISTRATOR), cast.director
+    clerk, director = build_actor(cast.people["jonas"], Role.ADMINISTRATOR), cast.director
     session, ready = cast.session, []
-    for found in initiatives.list_initiatives(session, director, everything=True):
-        if found.moved_in:  # paid and settled with its own years
+    for initiative in initiatives.list_initiatives(session, director, everything=True):
+        if initiative.moved_in:  # paid and settled with its own years
             continue
-        _earlier(session, clerk, found, today)
-        due = queries.compute_due_now(session, found, queries.get_account(session, found))
-        signed = found.agreement_signed_on < today - timedelta(days=9)
-        if due.ore and signed and not queries.check_overdue_reports(session, found):
-            ready.append((found, due.ore // 200 * 100))
+        _enter_past_payments(session, clerk, initiative, today)
+        due = queries.compute_due_now(session, initiative, queries.get_account(session, initiative))
+        signed = initiative.agreement_signed_on < today - timedelta(days=9)
+        if due.ore and signed and not queries.check_overdue_reports(session, initiative):
+            ready.append((initiative, due.ore // 200 * 100))
     # Owners who can log in are left their own requests to write.
-    ready.sort(key=lambda one: len(initiatives.list_owner_people(session, one[0])))
-    for found, ore in ready[:1]:
-        with at(today - timedelta(days=9)):
-            row = _checked(session, clerk, found, ore, "januari–juni")
+    ready.sort(key=lambda pair: len(initiatives.list_owner_people(session, pair[0])))
+    for initiative, ore in ready[:1]:
+        with frozen_on(today - timedelta(days=9)):
+            row = _create_checked_request(session, clerk, initiative, ore, "januari–juni")
             requesting.approve_request(session, actor=director, row=row, version=row.version_id)
-            listed = requesting.create_payment_list(session, actor=clerk)
-        with at(day := today - timedelta(days=6)):
-            requesting.mark_list_paid(session, actor=clerk, listed=listed, day=day)
-    for found, ore in ready[1:2] or ready:
-        with at(today - timedelta(days=1)):
-            _checked(session, clerk, found, ore // 200 * 100, "juli–september")
+            payment_list = requesting.create_payment_list(session, actor=clerk)
+        with frozen_on(day := today - timedelta(days=6)):
+            requesting.mark_list_paid(session, actor=clerk, listed=payment_list, day=day)
+    for initiative, ore in ready[1:2] or ready:
+        with frozen_on(today - timedelta(days=1)):
+            _create_checked_request(session, clerk, initiative, ore // 200 * 100, "juli–september")
 
 
-def _earlier(session: Session, clerk: Actor, found: Initiative, today: date) -> None:
-    plan = [(one.due_on, one.ore) for one in initiatives.list_planned_payments(session, found)]
+def _enter_past_payments(
+    session: Session, clerk: Actor, initiative: Initiative, today: date
+) -> None:
+    plan = [
+        (payment.due_on, payment.ore)
+        for payment in initiatives.list_planned_payments(session, initiative)
+    ]
     for number, (planned, ore) in enumerate(plan):
-        day = max(planned, found.agreement_signed_on)
+        day = max(planned, initiative.agreement_signed_on)
         if day.year < today.year and (
-            amounts := spread_over_lines(queries.get_account(session, found), ore)
+            amounts := spread_over_lines(queries.get_account(session, initiative), ore)
         ):
-            entry = adjusting.Adjustment(clerk, found, number, f"Verifikation A{found.id}{number}")
+            entry = adjusting.Adjustment(
+                clerk, initiative, number, f"Verifikation A{initiative.id}{number}"
+            )
             adjusting.record_earlier_payment(session, entry, amounts=amounts, day=day)
 
 
-def _checked(
-    session: Session, clerk: Actor, found: Initiative, ore: int, months: str
+def _create_checked_request(
+    session: Session, clerk: Actor, initiative: Initiative, ore: int, months: str
 ) -> PaymentRequest:
-    amounts, known = (
-        spread_over_lines(queries.get_account(session, found), ore),
-        queries.load_payee(session, found),
+    amounts, payee = (
+        spread_over_lines(queries.get_account(session, initiative), ore),
+        queries.load_payee(session, initiative),
     )
-    kind, _, giro = known.giros[0].partition(" ")
-    book = to_csv(("Kostnad", "Belopp"), [(str(key), Ore(one)) for key, one in amounts.items()])
+    kind, _, giro = payee.giros[0].partition(" ")
+    book = to_csv(
+        ("Kostnad", "Belopp"), [(str(key), Ore(line_ore)) for key, line_ore in amounts.items()]
+    )
     row = requesting.save_request(
         session,
         actor=clerk,
-        initiative=found,
+        initiative=initiative,
         version=0,
         content_entered=RequestContent(
-            amounts, f"Kostnader för {months}.", kind, giro, known.signatory
+            amounts, f"Kostnader för {months}.", kind, giro, payee.signatory
         ),
         uploads=[("Kostnader.csv", book)],
     )

@@ -19,7 +19,7 @@ from app.association.organisation.models import (
     Setting,
 )
 from app.devtools import seed_people
-from app.devtools.demo import By, OnApplication, OnMeeting
+from app.devtools.demo import ApplicationArgs, By, MeetingArgs
 from app.devtools.seed_people import SeedPerson
 from app.funding.applications.models import Application
 from app.funding.approvers.models import ApproverConfirmation
@@ -67,21 +67,21 @@ class Cast:
         """Return the session and actor arguments for a service call by the director."""
         return By(session=self.session, actor=self.director)
 
-    def on(self, meeting: Meeting) -> OnMeeting:
+    def on(self, meeting: Meeting) -> MeetingArgs:
         """Return the director's service arguments for a meeting."""
-        return OnMeeting(**self.office, meeting=meeting)
+        return MeetingArgs(**self.office, meeting=meeting)
 
-    def about(self, made: Application) -> OnApplication:
+    def about(self, application: Application) -> ApplicationArgs:
         """Return the director's service arguments for an application."""
-        return OnApplication(**self.office, application_id=made.id)
+        return ApplicationArgs(**self.office, application_id=application.id)
 
     def attendance(self, meeting: Meeting) -> dict[str, int]:
         """Map each person's key to their attendance row id in a meeting."""
         rows = {row.person_id: row.id for row in writing.list_attendances(self.session, meeting.id)}
-        return {key: rows[one.id] for key, one in self.people.items() if one.id in rows}
+        return {key: rows[person.id] for key, person in self.people.items() if person.id in rows}
 
 
-def acting(person: Person, role: Role, body_id: int | None = None) -> Actor:
+def build_actor(person: Person, role: Role, body_id: int | None = None) -> Actor:
     """Build an Actor with one role for a person who has a login."""
     return Actor(db.or_404(person.user).id, person.id, person.name, frozenset({(role, body_id)}))
 
@@ -96,11 +96,11 @@ def is_demonstration(session: Session) -> bool:
     return session.scalar(select(Association.name)) == NAME
 
 
-def logins() -> list[tuple[str, str, str]]:
+def list_logins() -> list[tuple[str, str, str]]:
     """Return (e-mail, name, role) of everybody who can log in, for the list at start."""
     return [
-        (seed.email, f"{seed.given_name} {seed.family_name}", ROLE_WORDS[seed.role] + where)
-        for group, _, where in _GROUPS
+        (seed.email, f"{seed.given_name} {seed.family_name}", ROLE_WORDS[seed.role] + body_suffix)
+        for group, _, body_suffix in _GROUPS
         for seed in group
     ]
 
@@ -122,7 +122,10 @@ def load_association(session: Session) -> Cast:
     session.add(
         NoticeBoard(name="Förbundets anslagstavla", place="Förbundets webbplats", digital=True)
     )
-    session.add_all(Setting(name=name, value=one, changed_at=FOUNDED) for name, one in _SETTINGS)
+    session.add_all(
+        Setting(name=name, value=setting_value, changed_at=FOUNDED)
+        for name, setting_value in _SETTINGS
+    )
     members = {
         name: MemberOrganisation(name=name, party_type=party_type, position=position)
         for position, (name, party_type) in enumerate(seed_people.MEMBERS, 1)
@@ -147,19 +150,21 @@ def load_association(session: Session) -> Cast:
     people: dict[str, Person] = {}
     for group, body, _ in _GROUPS:
         for seed in group:
-            person = people[seed.key] = _person(session, seed)
-            _login(session, person, seed, password_hash)
-            _seats(session, person, seed, bodies.get(body), members.get(seed.member))
+            person = people[seed.key] = _add_person(session, seed)
+            _add_login(session, person, seed, password_hash)
+            _add_seats(session, person, seed, bodies.get(body), members.get(seed.member))
     session.add_all(
         ApproverConfirmation(person_id=row.person_id, confirmed_at=FOUNDED, last_entry_id=0)
         for row in list_approvers(session)
     )
     for seed in seed_people.GUESTS:
-        people[seed.key] = _person(session, seed)
-    return Cast(session, people, bodies["board"], bodies, acting(people["helena"], Role.DIRECTOR))
+        people[seed.key] = _add_person(session, seed)
+    return Cast(
+        session, people, bodies["board"], bodies, build_actor(people["helena"], Role.DIRECTOR)
+    )
 
 
-def _person(session: Session, seed: SeedPerson) -> Person:
+def _add_person(session: Session, seed: SeedPerson) -> Person:
     person = Person(
         given_name=seed.given_name,
         family_name=seed.family_name,
@@ -173,7 +178,7 @@ def _person(session: Session, seed: SeedPerson) -> Person:
     return person
 
 
-def _login(session: Session, person: Person, seed: SeedPerson, password_hash: str) -> None:
+def _add_login(session: Session, person: Person, seed: SeedPerson, password_hash: str) -> None:
     user = User(
         person_id=person.id,
         email=seed.email,
@@ -192,14 +197,14 @@ def _login(session: Session, person: Person, seed: SeedPerson, password_hash: st
     )
 
 
-def _seats(
+def _add_seats(
     session: Session,
     person: Person,
     seed: SeedPerson,
     body: Body | None,
     member: MemberOrganisation | None,
 ) -> None:
-    terms = _terms() if body else [(FOUNDED.date(), None)]
+    terms = _list_board_terms() if body else [(FOUNDED.date(), None)]
     session.add_all(
         Seat(
             person_id=person.id,
@@ -215,7 +220,7 @@ def _seats(
     )
 
 
-def _terms() -> list[tuple[date, date | None]]:
+def _list_board_terms() -> list[tuple[date, date | None]]:
     """Return the board's terms from the first one until the one that runs in a year."""
     last = clock.today().year + 1
     return [

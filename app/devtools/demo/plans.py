@@ -4,7 +4,7 @@ from dataclasses import dataclass, replace
 from datetime import date
 
 from app.devtools.seed_applications import SeedInitiative
-from app.devtools.seed_files import read, row_of
+from app.devtools.seed_files import read_seed, to_dataclass
 from app.funding.applications.domain import DecisionKind, Stance
 from app.meetings.agenda.domain import ItemKind, MeetingState
 
@@ -42,11 +42,11 @@ class DemoMeeting:
         return [item.application for item in self.items if item.application]
 
 
-_WRITTEN = read("meetings")
-ITEMS = {key: row_of(DemoItem, one) for key, one in _WRITTEN["items"].items()}
+_SEED = read_seed("meetings")
+ITEMS = {key: to_dataclass(DemoItem, seed_table) for key, seed_table in _SEED["items"].items()}
 MEETINGS = tuple(
-    row_of(DemoMeeting, one | {"items": [ITEMS[key] for key in one["items"]]})
-    for one in _WRITTEN["meetings"]
+    to_dataclass(DemoMeeting, seed_table | {"items": [ITEMS[key] for key in seed_table["items"]]})
+    for seed_table in _SEED["meetings"]
 )
 
 
@@ -74,14 +74,17 @@ class Plan:
     reserved: bool = False
 
 
-def plans(today: date) -> dict[str, Plan]:
+def load_application_plans(today: date) -> dict[str, Plan]:
     """Load the demo applications' plans by key, shifting their years to fit today."""
-    written = read("applications")
-    years = today.year - written["this_year"]
-    return {key: _moved(row_of(Plan, one), years) for key, one in written["plans"].items()}
+    seed = read_seed("applications")
+    year_shift = today.year - seed["this_year"]
+    return {
+        key: _shift_years(to_dataclass(Plan, seed_table), year_shift)
+        for key, seed_table in seed["plans"].items()
+    }
 
 
-def _moved(plan: Plan, years: int) -> Plan:
+def _shift_years(plan: Plan, years: int) -> Plan:
     seed = replace(
         plan.seed,
         starts_on=plan.seed.starts_on.replace(year=plan.seed.starts_on.year + years),

@@ -11,9 +11,9 @@ from app.association.register import services as register
 from app.association.register.domain import RecordDirection
 from app.decisions.notice_board import queries as notice_board_queries
 from app.decisions.notice_board import services as notice_board
-from app.devtools.demo import at, happening, workday
-from app.devtools.demo.applications import Desk
-from app.devtools.demo.people import Cast, acting
+from app.devtools.demo import frozen_on, meeting_events, workday_on_or_before
+from app.devtools.demo.applications import ApplicationPlayer
+from app.devtools.demo.people import Cast, build_actor
 from app.devtools.demo.plans import OFFICE_ROOM, DemoItem, DemoMeeting
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.kernel.core import clock
@@ -45,14 +45,14 @@ class Player:
 
     def __init__(self, cast: Cast) -> None:
         self.session, self.cast = cast.session, cast
-        self.desk = Desk(cast)
+        self.desk = ApplicationPlayer(cast)
         self.today = clock.today()
         self._last: date | None = None
 
     def play(self, demo: DemoMeeting) -> None:
         """Play a meeting up to its state."""
         day = self.next_day(demo.days)
-        with at(min(day, clock.today()) - timedelta(days=60), 10):
+        with frozen_on(min(day, clock.today()) - timedelta(days=60), 10):
             meeting = self.plan(day, demo.place, demo.digital_link)
         if demo.upto is _S.CANCELLED:
             reason = "För få ärenden är färdiga. De tas upp vid nästa sammanträde."
@@ -71,22 +71,22 @@ class Player:
         ]
         for state, days, hour, act in stages:
             if _ORDER.index(state) <= _ORDER.index(demo.upto):
-                with at(day + timedelta(days=days), hour):
+                with frozen_on(day + timedelta(days=days), hour):
                     act(meeting)
         if demo.upto is _S.FROZEN:  # only the secretary has signed
-            with at(day + timedelta(days=4), 10):
+            with frozen_on(day + timedelta(days=4), 10):
                 self.sign(self.version(meeting), self.cast.director.person_id)
         if _ORDER.index(demo.upto) >= _ORDER.index(_S.ATTESTED):
             for key in demo.applications:
-                self.desk.after(key, day + timedelta(days=demo.signed_after + 2))
-            self.mail_has_left()
+                self.desk.play_after_decision(key, day + timedelta(days=demo.signed_after + 2))
+            self.mark_emails_sent()
 
     def next_day(self, days: int) -> date:
         """Return a working day so many days from today, after the last one; 0 is today itself."""
-        wanted = self.today + timedelta(days=days)
-        day = workday(wanted) if days else wanted
+        target_day = self.today + timedelta(days=days)
+        day = workday_on_or_before(target_day) if days else target_day
         if self._last is not None and day <= self._last:  # long holidays lead to the same day
-            day = next_working_day(wanted)
+            day = next_working_day(target_day)
         self._last = day
         return day
 
@@ -109,9 +109,9 @@ class Player:
             if item.application:
                 self.desk.place(item.application, meeting)
             else:
-                self._item(meeting, item)
+                self._add_agenda_item(meeting, item)
 
-    def _item(self, meeting: Meeting, item: DemoItem) -> None:
+    def _add_agenda_item(self, meeting: Meeting, item: DemoItem) -> None:
         added = agenda.add_item(
             **self.cast.on(meeting),
             heading=item.heading,
@@ -119,7 +119,7 @@ class Player:
             background=item.background,
             presenter=self.cast.director.name,
             clauses=item.proposal,
-            case_id=self._case(item),
+            case_id=self._open_case(item),
         )
         annexes.add_annex(
             **self.cast.on(meeting),
@@ -129,7 +129,7 @@ class Player:
             title=item.heading,
         )
 
-    def _case(self, item: DemoItem) -> int | None:
+    def _open_case(self, item: DemoItem) -> int | None:
         if not item.case:
             return None
         case = register.open_case(
@@ -151,9 +151,9 @@ class Player:
     def summon(self, meeting: Meeting) -> None:
         """Send the summons; its mails count as sent, for the addresses are invented."""
         summoning.send_summons(**self.cast.on(meeting), after_version=0, late_accepted=True)
-        self.mail_has_left()
+        self.mark_emails_sent()
 
-    def mail_has_left(self) -> None:
+    def mark_emails_sent(self) -> None:
         """Mark all queued e-mail as sent, since the addresses are invented."""
         self.session.execute(
             update(OutboxMessage)
@@ -179,7 +179,7 @@ class Player:
         """Let the office write what the board decides about applications, and close the meeting."""
         for key in demo.applications:
             self.desk.state(key)
-        happening.happen(self.cast, meeting, demo.days)
+        meeting_events.play_meeting_events(self.cast, meeting, demo.days)
         self.close(meeting, {item.heading: "\n".join(item.dispatch_to) for item in demo.items})
 
     def close(self, meeting: Meeting, sent: Mapping[str, str] | None = None) -> None:
@@ -233,7 +233,7 @@ class Player:
         proof = Proof(AttestationMethod.IN_TOOL, clock.today(), assurance="password_totp")
         minutes.sign_version(
             self.session,
-            actor=acting(self.session.get_one(Person, person_id), Role.REGULAR),
+            actor=build_actor(self.session.get_one(Person, person_id), Role.REGULAR),
             version_id=version.id,
             person_id=person_id,
             sha256=version.sha256,
@@ -244,7 +244,7 @@ class Player:
         """Freeze, sign, post and wait until the appeal period is over."""
         steps = (0, self.freeze), (0, self.attest), (1, self.post), (40, self.take_down)
         for days, act in steps:
-            with at(attested_on + timedelta(days=days), 10 if days else 9):
+            with frozen_on(attested_on + timedelta(days=days), 10 if days else 9):
                 act(meeting)
 
     def post(self, meeting: Meeting, paragraph_id: int | None = None) -> None:

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.association.organisation import queries as organisation
 from app.association.organisation.services import change_settings
-from app.devtools.demo import at, workday
+from app.devtools.demo import frozen_on, workday_on_or_before
 from app.kernel.core.actor import Actor
 from app.site.record_requests import services as requests
 from app.site.record_requests.domain import Answer, Delivery, Outcome
@@ -17,9 +17,9 @@ from app.site.retention.domain import Term
 from app.site.retention.domain.kinds import Disposable
 
 
-def keep_records(session: Session, office: Actor, today: date) -> None:
-    day = workday(today - timedelta(days=20))
-    with at(day):
+def play_public_records(session: Session, office: Actor, today: date) -> None:
+    day = workday_on_or_before(today - timedelta(days=20))
+    with frozen_on(day):
         charter = replace(organisation.get_charter(session), register_on_web=True)
         change_settings(session, actor=office, charter=charter)
         term = Term(2, "Arkivmyndighetens gallringsbeslut", day)

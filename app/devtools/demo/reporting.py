@@ -6,7 +6,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.devtools.demo import at
+from app.devtools.demo import frozen_on
 from app.funding.figures.domain.goals import meets_target
 from app.funding.reports import queries, services
 from app.funding.reports.domain.sheet import Sheet
@@ -31,51 +31,64 @@ _ENDED = {
 
 def invented(sheet: Sheet, more: int = 0) -> dict[str, Any]:
     """Invent report answers that add up: 31 new, 23 ended, plus ``more`` women."""
-    found: dict[str, Any] = {**_TEXTS, "attended": 64 + more}
-    found |= {"new-women": 18 + more, "new-men": 13, "ended-women": 13 + more, "ended-men": 10}
-    found |= {"from-af": 8, "from-fk": 6, "from-municipality": 12 + more, "from-region": 5}
+    answers: dict[str, Any] = {**_TEXTS, "attended": 64 + more}
+    answers |= {"new-women": 18 + more, "new-men": 13, "ended-women": 13 + more, "ended-men": 10}
+    answers |= {"from-af": 8, "from-fk": 6, "from-municipality": 12 + more, "from-region": 5}
     for key, (women, men) in _ENDED.items():
-        found |= {f"why-{key}-women": women, f"why-{key}-men": men}
-    found["why-other_lasting-women"] += more
+        answers |= {f"why-{key}-women": women, f"why-{key}-men": men}
+    answers["why-other_lasting-women"] += more
     for key, goal in sheet.goals.items():
         if sheet.individual and "arbete eller studier" in goal["goal"]:
-            found[f"{key}-measure"] = "work"
+            answers[f"{key}-measure"] = "work"
         else:
-            found[f"{key}-result"] = f"15 av {20 + more % 2 * 4} svarande"
-        result = replace(sheet, answers=found).result(key)
+            answers[f"{key}-result"] = f"15 av {20 + more % 2 * 4} svarande"
+        result = replace(sheet, answers=answers).result(key)
         missed = meets_target(goal.get("target") or "", result)
         missed = bool(more % 2) if missed is None else not missed
-        found[f"{key}-verdict"] = "missed" if missed else "reached"
-        found[f"{key}-comment"] = "Många behöver längre tid än vi räknade med." if missed else ""
+        answers[f"{key}-verdict"] = "missed" if missed else "reached"
+        answers[f"{key}-comment"] = "Många behöver längre tid än vi räknade med." if missed else ""
     for name, line in sheet.lines.items():
         months = 12 if line.year < sheet.year or sheet.period.final else sheet.period.ends_on.month
-        found[name] = line.ore * months // 1200 * 100
-    found["forecast"] = sum(one.ore for one in sheet.granted if one.year == sheet.forecast_year)
-    return found
+        answers[name] = line.ore * months // 1200 * 100
+    answers["forecast"] = sum(
+        grant_line.ore for grant_line in sheet.granted if grant_line.year == sheet.forecast_year
+    )
+    return answers
 
 
-def report(session: Session, owner: Actor, office: Actor, today: date) -> None:
+def play_reports(session: Session, owner: Actor, office: Actor, today: date) -> None:
     """Submit the reports that are past due, and accept all but the latest."""
     due = [
-        (own.initiative, [one for one in own.periods if one.due_on < today])
-        for own in queries.list_all_schedules(session)
-        if not own.initiative.moved_in
+        (
+            schedule.initiative,
+            [due_period for due_period in schedule.periods if due_period.due_on < today],
+        )
+        for schedule in queries.list_all_schedules(session)
+        if not schedule.initiative.moved_in
     ]
-    due = sorted((one for one in due if one[1]), key=lambda one: one[1][-1].due_on, reverse=True)
-    for place, (initiative, periods) in enumerate(due):
-        by = (
+    due = sorted(
+        (entry for entry in due if entry[1]), key=lambda entry: entry[1][-1].due_on, reverse=True
+    )
+    for index, (initiative, periods) in enumerate(due):
+        author = (
             owner
             if owner.person_id in queries.load_writer_access(session, initiative).owner_side
             else office
         )
         for period in periods:
             sheet = build_sheet(session, queries.get_schedule(session, initiative), period.number)
-            which: dict[str, Any] = {"initiative": initiative, "number": period.number}
-            with at(period.due_on - timedelta(days=2)):
+            report_args: dict[str, Any] = {"initiative": initiative, "number": period.number}
+            with frozen_on(period.due_on - timedelta(days=2)):
                 row = services.save_report(
-                    session, actor=by, version=0, answers=invented(sheet, 3 * place), **which
+                    session,
+                    actor=author,
+                    version=0,
+                    answers=invented(sheet, 3 * index),
+                    **report_args,
                 )
-                services.send_report(session, actor=by, version=row.version_id, **which)
-            if place or period is not periods[-1]:
-                with at(period.due_on):
-                    services.accept_report(session, actor=office, version=row.version_id, **which)
+                services.send_report(session, actor=author, version=row.version_id, **report_args)
+            if index or period is not periods[-1]:
+                with frozen_on(period.due_on):
+                    services.accept_report(
+                        session, actor=office, version=row.version_id, **report_args
+                    )

@@ -12,7 +12,7 @@ from playwright.sync_api import expect
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.devtools.seed_applications import SeedInitiative, answers_for
+from app.devtools.seed_applications import SeedInitiative, build_answers
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.funding.applications.domain.tailoring import TailoredForm, find_section
 from app.kernel.mail.outbox import OutboxMessage
@@ -129,7 +129,7 @@ def draft(fatima):
     first = find_section(TailoredForm(1), "organisation")
     if fatima.page.get_by_role("heading", level=1).inner_text() != first.title:
         fatima.link(first.title, first.title)
-    fill_form(fatima, answers_for(SEED))
+    fill_form(fatima, build_answers(SEED))
 
 
 def find_invitation(app):

@@ -8,7 +8,7 @@ from dataclasses import replace
 from playwright.sync_api import expect
 
 from app.association.accounts.queries import find_user_by_email
-from app.devtools.seed_applications import answers_for
+from app.devtools.seed_applications import build_answers
 from app.funding.agreements import services
 from app.funding.agreements.domain import SignedBy
 from app.funding.applications.domain import ApplicationState
@@ -30,7 +30,10 @@ def with_an_initiative(session):
         find_user_by_email(session, f"{k}@klubba.example") for k in ("helena", "fatima")
     )
     granted = create_application(
-        session, applicant=fatima.person, state=ApplicationState.DECIDED, answers=answers_for(SEED)
+        session,
+        applicant=fatima.person,
+        state=ApplicationState.DECIDED,
+        answers=build_answers(SEED),
     )
     own = {"actor": actor_for(helena, (Role.DIRECTOR, None)), "application_id": granted.id}
     row = services.begin_agreement(session, **own)

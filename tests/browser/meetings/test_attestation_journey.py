@@ -30,10 +30,10 @@ ADDED = "Förbundschefen svarar för uppföljningen."
 def closed(session):
     """Play the meeting until it is closed and its minutes are written."""
     cast = load_association(session)
-    meeting = seed_minutes_play.plan(cast)
+    meeting = seed_minutes_play.plan_meeting(cast)
     seed_minutes_play.mark_summoned(cast, meeting)
     seed_minutes_play.add_late_items(cast, meeting)
-    seed_minutes_play.hold(cast, meeting)
+    seed_minutes_play.hold_meeting(cast, meeting)
 
 
 @pytest.mark.libreoffice

@@ -24,7 +24,7 @@ def open_meeting(session: Session) -> None:
     from app.devtools.demo.people import load_association
 
     cast = load_association(session)
-    meeting = seed_minutes_play.plan(cast)
+    meeting = seed_minutes_play.plan_meeting(cast)
     seed_minutes_play.mark_summoned(cast, meeting)
     seed_minutes_play.add_late_items(cast, meeting)
     session_services.open_meeting(session, actor=cast.director, meeting=meeting)

@@ -24,19 +24,19 @@ def planted():
 def test_only_the_planted_page_makes_more_statements_after_more_years(tmp_path, monkeypatch):
     monkeypatch.setattr(years, "RECORDS", years.CASES)
     monkeypatch.setattr(years, "ENTRIES", years.CASES)
-    app, today = bench.app_in(tmp_path), clock.today()
+    app, today = bench.create_throwaway_app(tmp_path), clock.today()
     app.add_url_rule("/planted", view_func=planted)
-    with bench.filling(app) as session:
-        director = bench.large_meeting(session, 2, ["godkänna förslaget"], [])
+    with bench.seeding_session(app) as session:
+        director = bench.create_large_meeting(session, 2, ["godkänna förslaget"], [])
         # Two years, since some pages read the year before theirs when there is one.
-        figures.fill(session, director, range(today.year - 2, today.year), initiatives=1)
-        years.fill(session, years=1, until=today)
-    client = bench.signed_in(app)
-    young = list(crawl.crawl(app, client, rounds=0, of_a_kind=1))
+        figures.seed_years(session, director, range(today.year - 2, today.year), initiatives=1)
+        years.seed_years(session, years=1, until=today)
+    client = bench.log_in_as_director(app)
+    young = list(crawl.crawl(app, client, rounds=0, max_per_endpoint=1))
 
-    with bench.filling(app) as session:
-        figures.fill(session, director, range(today.year - 6, today.year - 4), initiatives=2)
-        years.fill(session, years=1, until=today - timedelta(days=365))
+    with bench.seeding_session(app) as session:
+        figures.seed_years(session, director, range(today.year - 6, today.year - 4), initiatives=2)
+        years.seed_years(session, years=1, until=today - timedelta(days=365))
     old = [crawl.measure_page(app, client, cost.path, 0)[0] for cost in young]
 
     assert sum(cost.status == 200 for cost in old) > 200

@@ -26,7 +26,11 @@ from docx.shared import Pt
 from lxml import etree
 from openxml_audit import OpenXmlValidator
 
-from app.devtools.bench.documents import as_dicts, for_docxtpl, with_docxtpl
+from app.devtools.bench.documents import (
+    convert_template_to_docxtpl,
+    render_with_docxtpl,
+    wrap_list_strings,
+)
 from app.documents.kinds import (
     ANSLAGSBEVIS,
     KALLELSE,
@@ -377,7 +381,10 @@ def _pdf_text(path: Path) -> str:
 
 
 def test_docxtpl_is_measured_with_a_template_that_gives_the_same_text() -> None:
-    theirs = with_docxtpl(for_docxtpl(PROTOKOLL, template(PROTOKOLL)), as_dicts(sample(PROTOKOLL)))
+    theirs = render_with_docxtpl(
+        convert_template_to_docxtpl(PROTOKOLL, template(PROTOKOLL)),
+        wrap_list_strings(sample(PROTOKOLL)),
+    )
     ours = made(PROTOKOLL).content
     assert _letters(theirs) == _letters(ours)
 

@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from app.devtools.seed_applications import SeedInitiative, answers_for
+from app.devtools.seed_applications import SeedInitiative, build_answers
 from app.funding.applications import queries
 from app.funding.applications.domain import ApplicationState
 from app.funding.applications.domain.budget import read_budget
@@ -28,7 +28,9 @@ def office(db_session, clock):
 def test_a_reported_initiative_is_applied_for_and_read_back_whole(
     db_session, office, seed: SeedInitiative
 ):
-    answers = answers_for(seed) | {"initiative": answers_for(seed)["initiative"] | {"kind": "new"}}
+    answers = build_answers(seed) | {
+        "initiative": build_answers(seed)["initiative"] | {"kind": "new"}
+    }
     made = drafts.create_draft(db_session, actor=office, on_paper=True)
     db_session.flush()
     for key, content in answers.items():

@@ -9,7 +9,7 @@ from app.funding.initiatives import routes
 def test_every_initiative_is_on_one_page_the_latest_first(
     db_session, director, office, monkeypatch
 ):
-    figures.fill(db_session, director, range(2014, 2017), initiatives=1)
+    figures.seed_years(db_session, director, range(2014, 2017), initiatives=1)
     monkeypatch.setattr(routes, "_PAGE_SIZE", 2)
 
     def read(path):

@@ -16,12 +16,12 @@ from app.meetings.minutes.models import Paragraph
 
 
 def test_large_minutes_are_cheap_to_save_and_fetch_and_are_rendered_before_the_fork(tmp_path):
-    app = bench.app_in(tmp_path)
-    saving.fill(app)
+    app = bench.create_throwaway_app(tmp_path)
+    saving.seed_open_meeting(app)
     with app.app_context(), db.new_session() as session:
         meeting_id = session.scalars(select(Paragraph.meeting_id)).first()
         before = queries.load_minutes(session, meeting_id)
-    client = bench.signed_in(app)
+    client = bench.log_in_as_director(app)
     for field in ("heading", "background", "notes", "dispatch_to"):
         saving.make_autosave(client, field)()
     save = saving.make_autosave(client, "clauses-0")

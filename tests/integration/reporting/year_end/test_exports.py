@@ -5,7 +5,7 @@ import io
 import pytest
 from openpyxl import load_workbook
 
-from app.devtools.demo.bookkeeping import keep_books
+from app.devtools.demo.bookkeeping import play_bookkeeping
 from app.finance.books import queries as books
 from app.kernel.core.actor import Role
 from app.kernel.core.clock import today
@@ -28,7 +28,7 @@ def post(client, path, **fields):
 
 def test_every_krona_of_the_books_is_on_one_row_of_each_part_for_scb(db_session, client, office):
     assert "Årets bokföring är inte inläst" in client.get(SCB).words
-    keep_books(db_session, office, today())
+    play_bookkeeping(db_session, office, today())
     outcome = books.find_outcome(db_session, 2016)
     values = queries.build_export(db_session, "scb", 2016).values
 

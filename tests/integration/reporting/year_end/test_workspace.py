@@ -33,7 +33,7 @@ def office(db_session, clock):
 
 @pytest.fixture
 def last_year(db_session, office):
-    kept(bench_figures.fill)(db_session, office, range(2016, 2017), initiatives=2)
+    kept(bench_figures.seed_years)(db_session, office, range(2016, 2017), initiatives=2)
 
 
 def words(client, path):
@@ -177,7 +177,7 @@ def test_the_pages_of_a_year_ask_as_much_after_ten_years_as_after_one(
 
     sign_in(client, Role.DIRECTOR)
     after_one = asked()
-    bench_figures.fill(db_session, office, range(2007, 2016), initiatives=1)
+    bench_figures.seed_years(db_session, office, range(2007, 2016), initiatives=1)
     grown = {what: now - after_one[what] for what, now in asked().items() if now > after_one[what]}
     # These two also read last year's budget or file, which a first year does not have.
     assert grown.keys() <= {"the year's money in one table", "the year's books"}

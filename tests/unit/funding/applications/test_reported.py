@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from app.devtools.seed_applications import VAGEN_VIDARE, answers_for
+from app.devtools.seed_applications import VAGEN_VIDARE, build_answers
 from app.funding.applications.domain.budget import read_budget, serialize_budget
 from app.funding.applications.domain.tailoring import TailoredForm
 from app.funding.applying.domain.checks import check_application
@@ -15,7 +15,7 @@ from tests.factories.reported import REPORTED_2021, REPORTED_2024
 
 @pytest.mark.parametrize("seed", [*REPORTED_2021, *REPORTED_2024], ids=lambda seed: seed.name)
 def test_a_reported_initiative_is_complete_and_adds_up(seed):
-    answers = answers_for(seed)
+    answers = build_answers(seed)
     budget = read_budget(answers["budget"])
 
     found = check_application(

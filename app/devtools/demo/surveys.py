@@ -5,9 +5,9 @@ from datetime import date, timedelta
 
 from sqlalchemy.orm import Session
 
-from app.devtools.demo import at
-from app.devtools.demo.earlier_years import YEARS, are_over, initiatives
-from app.devtools.seed_files import read
+from app.devtools.demo import frozen_on
+from app.devtools.demo.earlier_years import YEARS, are_seed_years_past, map_initiatives_by_name
+from app.devtools.seed_files import read_seed
 from app.kernel.core.actor import Actor
 from app.reporting.indicators import services as results
 from app.reporting.indicators.domain.entries import FigureEntry, Source, fingerprint
@@ -27,113 +27,117 @@ _LINKS: dict[tuple[str, str], dict[int, tuple[int, tuple[int, ...]]]] = {
     ("board", ""): {2023: (8, (4,)), 2024: (8, (5,))},
 }
 _WEIGHTS = {2: (1, 5), 6: (1, 1, 3, 5, 10, 12)}  # by the number of answers
-_OWN = AskedQuestion(
+_OWN_QUESTION = AskedQuestion(
     "own.recommend", "ongoing", "Skulle du tipsa en vän om insatsen?", catalogue.YES.answers, 1
 )
 _INTRO = "Vi vill veta hur stödet fungerar. Dina svar hjälper oss att göra det bättre."
-_RIKET = read("riket")
-_CHOSEN = date(2025, 3, 24)
+_RIKET = read_seed("riket")
+_PUBLISHED_ON = date(2025, 3, 24)
 
 
-def _english() -> dict[str, str]:
+def _load_english_texts() -> dict[str, str]:
     """Return every text of the open survey in English."""
-    given = read("survey-english")
-    asked = catalogue.NATIONAL | {_OWN.key: _OWN}
-    texts = {_INTRO: given["intro"], asked["6.ended.2"].help: given["help"]}
-    texts |= {wording.WORDS[name]: text for name, text in given["words"].items()}
-    texts |= {asked[key].text: text for key, text in given["questions"].items()}
-    texts |= zip(wording.GENDER_ANSWERS.values(), given["genders"], strict=True)
+    translations = read_seed("survey-english")
+    questions = catalogue.NATIONAL | {_OWN_QUESTION.key: _OWN_QUESTION}
+    texts = {_INTRO: translations["intro"], questions["6.ended.2"].help: translations["help"]}
+    texts |= {wording.WORDS[name]: text for name, text in translations["words"].items()}
+    texts |= {questions[key].text: text for key, text in translations["questions"].items()}
+    texts |= zip(wording.GENDER_ANSWERS.values(), translations["genders"], strict=True)
     for name, scale in catalogue.SCALES.items():
-        texts |= zip(scale.answers, given["scales"][name], strict=True)
+        texts |= zip(scale.answers, translations["scales"][name], strict=True)
     return texts
 
 
-def _invented(link: SurveyInvitation, sheets: tuple[int, ...]) -> counting.Counts:
+def _invent_counts(link: SurveyInvitation, sheets: tuple[int, ...]) -> counting.Counts:
     """Invent answer counts for a survey link, seeded so that every load gives the same."""
-    chance = random.Random(f"{link.survey.year} {link.label}")
+    rng = random.Random(f"{link.survey.year} {link.label}")
     group = link.survey.groups[link.group]
     questions = domain.filter_group_questions(group.key, link.survey.questions)
     counts = counting.build_zero_counts(group, questions)
     for rows, number in zip(counts.values(), sheets, strict=True):
         rows[counting.SHEETS] = [number]
-        for one in questions:
-            width = len(one.answers)
-            for answer in chance.choices(range(width), _WEIGHTS[width], k=number):
-                rows[one.key][answer] += 1
+        for question in questions:
+            width = len(question.answers)
+            for answer in rng.choices(range(width), _WEIGHTS[width], k=number):
+                rows[question.key][answer] += 1
     return counts
 
 
-def _earlier(session: Session, actor: Actor, year: int) -> None:
-    known = {name: one.id for name, one in initiatives(session).items()}
-    with at(date(year, 10, 2)):
+def _play_past_survey(session: Session, actor: Actor, year: int) -> None:
+    initiative_ids = {
+        name: initiative.id for name, initiative in map_initiatives_by_name(session).items()
+    }
+    with frozen_on(date(year, 10, 2)):
         survey = services.create_survey(
             session,
             actor=actor,
             year=year,
             title=f"Indikatorenkät {year}",
             groups=catalogue.GROUPS,
-            questions=(*catalogue.QUESTIONS, _OWN),
+            questions=(*catalogue.QUESTIONS, _OWN_QUESTION),
         )
         for (group, name), years in _LINKS.items():
-            link = services.add_link(survey, group, known.get(name), name)
+            link = services.add_link(survey, group, initiative_ids.get(name), name)
             link.asked = years[year][0]
         services.transition_survey(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
-    with at(date(year, 11, 6)):
+    with frozen_on(date(year, 11, 6)):
         for link in list(survey.invitations):
-            counts = _invented(link, _LINKS[link.group, link.name][year][1])
+            counts = _invent_counts(link, _LINKS[link.group, link.name][year][1])
             answering.add_bundle(session, actor=actor, link=link, counts=counts)
         for event in (SurveyEvent.CLOSE, SurveyEvent.PUBLISH):
             services.transition_survey(session, actor=actor, survey=survey, event=event)
 
 
-def ask(session: Session, actor: Actor, today: date) -> None:
+def play_surveys(session: Session, actor: Actor, today: date) -> None:
     """Create the demo surveys; the open one has typed-in answers and an English version."""
     for year in YEARS:
-        _earlier(session, actor, year)
+        _play_past_survey(session, actor, year)
     survey = designing.create_standard_survey(
         session, actor=actor, year=today.year, title=f"Årets enkät {today.year}", national=True
     )
     survey.intro, survey.last_day = _INTRO, today + timedelta(days=45)
-    survey.translations = {"en": _english()}
-    designing.save_question(session, actor=actor, survey=survey, question=_OWN, version=0)
+    survey.translations = {"en": _load_english_texts()}
+    designing.save_question(session, actor=actor, survey=survey, question=_OWN_QUESTION, version=0)
     services.transition_survey(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
     link = survey.invitations[0]
     services.set_asked(session, actor=actor, link=link, asked=34)
-    answering.add_bundle(session, actor=actor, link=link, counts=_invented(link, (11, 10, 1)))
+    answering.add_bundle(session, actor=actor, link=link, counts=_invent_counts(link, (11, 10, 1)))
 
 
-def _entry(
+def _build_figure_entry(
     key: str, everybody: int, women: int | None = None, men: int | None = None
 ) -> FigureEntry:
     return FigureEntry(key, everybody, women_part=women, men_part=men)
 
 
-def compare_with_riket(session: Session, office: Actor) -> None:
+def enter_national_results(session: Session, office: Actor) -> None:
     """Enter the national results in February after each year, and comment on the last."""
-    if not are_over():
+    if not are_seed_years_past():
         return
     for year in YEARS:
-        given = {key: _entry(key, *shares) for key, shares in _RIKET[str(year)].items()}
-        seen = fingerprint({}, given)
-        with at(date(year + 1, 2, 10)):
+        entries = {
+            key: _build_figure_entry(key, *shares) for key, shares in _RIKET[str(year)].items()
+        }
+        version_hash = fingerprint({}, entries)
+        with frozen_on(date(year + 1, 2, 10)):
             results.save_figures(
                 session,
                 actor=office,
                 year=year,
                 source=Source.NATIONAL,
-                new_entries=given,
-                seen_fingerprint=seen,
+                new_entries=entries,
+                seen_fingerprint=version_hash,
             )
-    with at(date(YEARS[-1] + 1, 2, 17)):
+    with frozen_on(date(YEARS[-1] + 1, 2, 17)):
         for key, text in _RIKET["comments"].items():
             results.save_comment(
                 session, actor=office, year=YEARS[-1], key=key, text=text, version=0
             )
 
 
-def show_to_everybody(session: Session, office: Actor) -> None:
+def publish_indicators(session: Session, office: Actor) -> None:
     """Put all of the last year's available indicators on the public page."""
-    if are_over():
-        with at(_CHOSEN):
+    if are_seed_years_past():
+        with frozen_on(_PUBLISHED_ON):
             keys = results.map_offers(session, YEARS[-1])
             results.choose_public(session, actor=office, year=YEARS[-1], keys=keys)

@@ -26,47 +26,47 @@ _COMMISSIONED = {  # at which item, what, and the days until it is due
 }
 
 
-def happen(cast: Cast, meeting: Meeting, days: int) -> None:
+def play_meeting_events(cast: Cast, meeting: Meeting, days: int) -> None:
     """Play the extra events that some demo meetings have: a vote or a commission.
 
     ``days`` is the meeting's offset from today.
     """
     if days == _VOTED:
-        _vote(cast, meeting)
+        _play_vote(cast, meeting)
     if days in _COMMISSIONED:
-        item, what, due_in = _COMMISSIONED[days]
+        item, task, due_in = _COMMISSIONED[days]
         assignments.give_commission(
             **cast.on(meeting),
-            paragraph_id=paragraph_of(cast, meeting, item).id,
-            what=what,
+            paragraph_id=get_item_paragraph(cast, meeting, item).id,
+            what=task,
             to_words="förbundschefen",
             person_id=cast.director.person_id,
             due_on=meeting.held_on + timedelta(days=due_in),
         )
 
 
-def paragraph_of(cast: Cast, meeting: Meeting, item: str) -> Paragraph:
+def get_item_paragraph(cast: Cast, meeting: Meeting, item_key: str) -> Paragraph:
     """Return the § that a demo agenda item became."""
     rows = queries.list_paragraphs(cast.session, meeting.id)
-    return next(one for one in rows if one.heading == ITEMS[item].heading)
+    return next(paragraph for paragraph in rows if paragraph.heading == ITEMS[item_key].heading)
 
 
-def _vote(cast: Cast, meeting: Meeting) -> None:
+def _play_vote(cast: Cast, meeting: Meeting) -> None:
     rows = cast.attendance(meeting)
     keys = ("ingrid", "osten", "karin", "goran", "anneli")
     ingrid, osten, karin, goran, anneli = (rows[key] for key in keys)
-    here = paragraph_of(cast, meeting, "competence")
-    common: dict[str, Any] = {**cast.on(meeting), "paragraph_id": here.id}
+    paragraph = get_item_paragraph(cast, meeting, "competence")
+    paragraph_args: dict[str, Any] = {**cast.on(meeting), "paragraph_id": paragraph.id}
     approval = MotionFacts(0, MotionKind.APPROVAL, (karin,))
     rejection = MotionFacts(0, MotionKind.REJECTION, (goran,))
-    deliberating.save_motion(motion=approval, **common)
-    against = deliberating.save_motion(motion=rejection, **common)
+    deliberating.save_motion(motion=approval, **paragraph_args)
+    against = deliberating.save_motion(motion=rejection, **paragraph_args)
     proposition = PropositionFacts(0, winner=PROPOSAL, loser=REJECTION)
-    deliberating.save_proposition(proposition=proposition, **common)
+    deliberating.save_proposition(proposition=proposition, **paragraph_args)
     yes, no = Choice.YES, Choice.NO
     votes = ((ingrid, yes), (osten, Choice.ABSTAINS), (karin, yes), (goran, no), (anneli, yes))
     ballot = BallotFacts(0, yes=PROPOSAL, no=REJECTION, votes=votes)
-    deliberating.save_ballot(ballot=ballot, **common)
-    why = "Medlen gör större nytta i de insatser som redan pågår."
-    dissent = DissentFacts(0, goran, time(12, 30), against.id, why)
-    deliberating.save_dissent(dissent=dissent, **common)
+    deliberating.save_ballot(ballot=ballot, **paragraph_args)
+    reason = "Medlen gör större nytta i de insatser som redan pågår."
+    dissent = DissentFacts(0, goran, time(12, 30), against.id, reason)
+    deliberating.save_dissent(dissent=dissent, **paragraph_args)
